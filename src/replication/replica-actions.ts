@@ -139,7 +139,7 @@ function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
   else if (isFollowing) yield* diagnoseStream(db, source, standby);
   else if (yield* prepareToFollow(db, source)) {
     yield* step("forget", "stalled");
-    if (yield* attach(db, source, "following")) yield* step("releaseLog");
+    yield* attach(db, source, "following");
   }
 }
 

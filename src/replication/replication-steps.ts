@@ -194,7 +194,6 @@ export interface StandbySteps {
   checkStream(source: Peer, position: Position): StreamCheck;
   /** For a stopped server. */
   trimLog(end: Position): boolean;
-  releaseLog(): void;
   /** Waits for the end of the promotion. No commit is confirmed before `allow`. */
   promote(): void;
 }

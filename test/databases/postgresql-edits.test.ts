@@ -13,7 +13,7 @@ import {
 } from "./postgresql-lab.ts";
 
 describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
-  test("keeps a commit that a deployed postgresql.conf lets the primary confirm alone", async () => {
+  test("keeps a commit that ALTER SYSTEM lets the primary confirm alone", async () => {
     const db = new PostgresqlLab();
     db.start();
     const primary = await db.verify("first");
@@ -22,9 +22,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
       succeed(primary.exec("ip", "rule", verb, "ipproto", "tcp", "blackhole"));
     // No monitor repairs the file before the commit.
     await succeed(primary.paceline("resource", "maintenance", "db", "--wait"));
-    const deploy =
-      "sed -i /paceline/d postgresql.conf && touch -d 2020-01-01 postgresql.conf && rm paceline*.conf";
-    await succeed(onHost(primary, `cd ${DATA} && ${deploy}`));
+    await sql(primary, "alter system set synchronous_standby_names = ''");
     await sql(primary, "select pg_reload_conf()");
     await blackhole("add");
     await sql(primary, "select pg_terminate_backend(pid, 2000) from pg_stat_replication");

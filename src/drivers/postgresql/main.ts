@@ -1,4 +1,4 @@
-/** The driver of agents/postgresql. With the arguments `--job ORDER`, it runs that job instead. */
+/** The driver of agents/postgresql. With `--job ORDER` it runs that job instead, and with `--validate` it checks the settings. */
 import { type ActionResult, runAction } from "../../replication/database-actions.ts";
 import { DatabaseInstance } from "../../replication/database-instance.ts";
 import { type AgentCall, carryOut, serveCalls } from "../common/agent-calls.ts";
@@ -10,6 +10,7 @@ import { PostgresqlHost } from "./postgresql-host.ts";
 import { CheckpointWait, primarySteps } from "./primary-steps.ts";
 import { ServerObserver } from "./server-observer.ts";
 import { serverSteps } from "./server-steps.ts";
+import { runValidation } from "./settings-validation.ts";
 import { SqlSession } from "./sql-session.ts";
 import { standbySteps } from "./standby-steps.ts";
 import { POSTGRESQL } from "./wal-position.ts";
@@ -47,4 +48,7 @@ if (process.argv[2] === "--job") {
     new PostgresqlHost({ args: order.args, env: process.env, guard: () => undefined }, account),
     order,
   );
+} else if (process.argv[2] === "--validate") {
+  const call = { args: process.argv.slice(3), env: process.env, guard: () => undefined };
+  void runValidation(new PostgresqlHost(call, account));
 } else void serveCalls(handle);

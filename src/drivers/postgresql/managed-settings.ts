@@ -1,124 +1,339 @@
-/* The lines that paceline keeps in the server's configuration files. */
-import { existsSync, statSync } from "node:fs";
-import { isIPv4 } from "node:net";
-import { dirname } from "node:path";
-import type { Peer } from "../../replication/replica-group.ts";
-import { readText } from "../common/runtime-files.ts";
-import type { PostgresqlHost } from "./postgresql-host.ts";
-import { standbyNames } from "./replication-names.ts";
-
-const MARK = "# managed by paceline";
-const LAST_LINE = `include 'paceline.conf' ${MARK}`;
-
-/**
- * The settings of the current role are in the runtime directory, so they end with the boot and can be changed on a
- * full disk. Without them, a server that is started by hand confirms no commit.
+/*
+ * Installs paceline's part of the server's configuration. A server that the driver launches reads `server.conf` in
+ * the runtime directory, which includes the user's postgresql.conf and then has our settings. So no deployment of
+ * the user's files can remove them. Any other server finds the same settings through two lines in postgresql.conf.
  */
-function requiredSettings(host: PostgresqlHost): readonly string[] {
-  return [
-    "hot_standby = on",
-    "wal_log_hints = on",
-    "full_page_writes = on",
-    "fsync = on",
-    "restart_after_crash = off",
-    "synchronous_commit = on",
-    `synchronous_standby_names = '${standbyNames([])}'`,
-    "primary_conninfo = ''",
-    "primary_slot_name = ''",
-    "restore_command = ''",
-    "recovery_target_timeline = 'latest'",
-    "recovery_min_apply_delay = 0",
-    "wal_retrieve_retry_interval = 1s",
-    "wal_receiver_timeout = 10s",
-    `max_slot_wal_keep_size = '${host.parameter("max_retained_wal") ?? "8GB"}'`,
-    `include_if_exists = '${host.files.path("role.conf")}'`,
-  ];
+import { chownSync, existsSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+import { errorText } from "../../core/error-text.ts";
+import type { Millis } from "../../core/units.ts";
+import { readProc } from "../../io/process/proc-files.ts";
+import type { Peer } from "../../replication/replica-group.ts";
+import { type AccessNeeds, composeAccess, definedRules } from "./access-rules.ts";
+import {
+  flatten,
+  fromBytes,
+  isOn,
+  listOf,
+  MARK,
+  parseSetting,
+  type Settings,
+  settingLine,
+  settingLines,
+  settingsOf,
+  toBytes,
+} from "./config-lines.ts";
+import {
+  canBindAbsent,
+  definedAccess,
+  RETAINED_WAL,
+  serviceAddresses,
+} from "./defined-settings.ts";
+import type { PostgresqlHost } from "./postgresql-host.ts";
+import { requiresTls } from "./replication-names.ts";
+import { DEFAULT_SETTINGS, NO_RECOVERY_TARGET } from "./required-settings.ts";
+import { refreshRole, SYNCS_SLOTS, unsuspended } from "./role-settings.ts";
+import type { ServerObserver } from "./server-observer.ts";
+import {
+  alteredFile,
+  judgeSettings,
+  planSettings,
+  readUserConfig,
+  type SettingsPlan,
+  type Verdict,
+  WatchedFiles,
+} from "./settings-plan.ts";
+import { tryOut } from "./settings-trial.ts";
+
+export const SERVER_FILE = "server.conf";
+/** The user's settings when the server last accepted them. */
+const ACCEPTED_FILE = "accepted.conf";
+const LAST_LINE = `include 'paceline.conf' ${MARK}`;
+const DEFINED = " # from the definition";
+const PARAMETERS = [
+  ...["parameters", "hba", "max_retained_wal", "read_address"],
+  ...["replication_tls", "replication_ca_file", "restore_command"],
+];
+/** A missing library or certificate can appear without a change of any watched file. */
+const RETRY_MS: Millis = 10_000;
+
+/** The outcome of the last installation. */
+export interface Installation {
+  readonly watched: WatchedFiles;
+  inputs?: string;
+  plan?: SettingsPlan;
+  verdict?: Verdict;
+  /** The server runs with the user's last accepted settings, because it would reject the current files. */
+  usesAccepted?: boolean;
+  accessError?: string;
+  /** Why it is incomplete. */
+  failure?: string;
+  retryAt?: number;
 }
 
-export function setRole(host: PostgresqlHost, tag: string, ...settings: readonly string[]): void {
-  host.call.guard();
-  host.files.share("role.conf", [`# ${tag}`, ...settings].join("\n"));
-  host.reload();
+/** A driver serves one instance. A new driver installs everything again. */
+let last: Installation | undefined;
+/** The rules of `hba` that the server has last refused. */
+let refused:
+  | { readonly attempt: string; readonly reason: string; readonly until: number }
+  | undefined;
+
+export function lastInstallation(): Readonly<Installation> | undefined {
+  return last;
 }
 
-export function hasRole({ files }: PostgresqlHost, tag: string): boolean {
-  return files.recall("role.conf") === `# ${tag}`;
+/** The server's arguments, each followed by NUL. */
+export function commandLine(host: PostgresqlHost): string {
+  return readProc(host.postmaster()?.pid ?? 0, "cmdline");
 }
 
-export async function writeSettings(host: PostgresqlHost, peers: readonly Peer[]): Promise<void> {
-  const { owner, config } = host;
+export function hasOurCommandLine(host: PostgresqlHost): boolean {
+  return commandLine(host).includes(`config_file=${host.files.path(SERVER_FILE)}\0`);
+}
+
+/** For a stopped server. New rules of `hba` are left to the first monitor, because only a server can check them. */
+export async function writeSettings(
+  host: PostgresqlHost,
+  peers: readonly Peer[],
+): Promise<SettingsPlan> {
+  last = { watched: new WatchedFiles(host) };
+  const plan = await installSettings(host, peers, last);
+  removeOverrides(host, NO_RECOVERY_TARGET);
+  const path = accessFile(host, plan);
+  const text = host.owner.read(path);
+  host.owner.store(path, composeAccess(text, definedRules(text), accessNeeds(host, peers, plan)));
+  return plan;
+}
+
+/** Follows changes of the definition and of the files. Without any, it only reads the times of the files. */
+export async function refreshSettings(
+  server: ServerObserver,
+  peers: readonly Peer[],
+): Promise<void> {
+  const { host } = server;
+  const inputs = JSON.stringify([
+    host.postmaster()?.pid,
+    peers.map(({ addresses }) => addresses),
+    PARAMETERS.map((name) => host.parameter(name)),
+    isRestricted(last?.plan) && (await serviceAddresses(host)),
+  ]);
+  const before = last;
+  const isUnchanged = before?.inputs === inputs && !before.watched.hasChanged();
+  if (isUnchanged && performance.now() < (before.retryAt ?? Number.POSITIVE_INFINITY)) {
+    if (before.failure !== undefined) throw new Error(before.failure);
+    return;
+  }
+  const next: Installation = { watched: new WatchedFiles(host), inputs };
+  last = next;
+  try {
+    const plan = await installSettings(host, peers, next);
+    await detectSlotSync(server, plan, next);
+    refreshRole(host);
+    await installAccess(server, peers, plan, next);
+  } catch (error) {
+    next.failure = errorText(error);
+    throw error;
+  } finally {
+    if (next.failure !== undefined || next.verdict?.parameters === undefined)
+      next.retryAt ??= performance.now() + RETRY_MS;
+    // After a repeated attempt, a file that it has written counts as a change in the next monitor.
+    if (!isUnchanged) host.reload();
+  }
+}
+
+function isRestricted(plan: SettingsPlan | undefined): boolean {
+  if (plan === undefined) return false;
+  const isCorrected = plan.corrections.some(({ name }) => name === "listen_addresses");
+  return isCorrected || !listOf(plan.values.get("listen_addresses")).includes("*");
+}
+
+async function installSettings(
+  host: PostgresqlHost,
+  peers: readonly Peer[],
+  outcome: Installation,
+): Promise<SettingsPlan> {
+  const { owner, files, config } = host;
+  const { watched } = outcome;
   const directory = dirname(config);
   // A copy of a Debian database has no configuration files.
-  if (!existsSync(config) && directory === host.data) {
+  if (!existsSync(config) && directory === host.data && host.postmaster() === undefined) {
     owner.store(`${directory}/pg_hba.conf`, "local all all peer");
     owner.touch(`${directory}/pg_ident.conf`);
     owner.touch(config);
   }
-  const own = usersLines(host, config);
-  owner.store(
-    `${directory}/paceline-defaults.conf`,
-    `${MARK}\nlisten_addresses = '*'\nwal_keep_size = 128MB`,
+  const needs = {
+    nodeCount: peers.length,
+    serviceAddresses: await serviceAddresses(host),
+    canBindAbsent,
+  };
+  let user = readUserConfig(host, watched);
+  const verdict = await judgeSettings(host, user, needs, (trial) =>
+    tryOut(host, { ...trial, parent: files.path("") }),
   );
-  owner.store(`${directory}/paceline.conf`, [MARK, ...requiredSettings(host)].join("\n"));
-  owner.store(config, `include 'paceline-defaults.conf' ${MARK}\n${own}\n${LAST_LINE}`);
-  removeOverrides(host);
-  await admitPeers(host, peers);
+  const usesAccepted = verdict.filesError?.rejectsReload === true && files.has(ACCEPTED_FILE);
+  const source = usesAccepted ? files.path(ACCEPTED_FILE) : config;
+  if (usesAccepted) user = { ...user, files: flatten(watched, source) };
+  else if (verdict.filesError === undefined)
+    share(
+      host,
+      ACCEPTED_FILE,
+      user.files.map(({ text }) => text),
+    );
+  const ownFiles = [files.path(SERVER_FILE), `${directory}/paceline.conf`];
+  const installed = ownFiles.map((path) => watched.read(path)).find((text) => text !== undefined);
+  const plan = planSettings(host, user, verdict.parameters ?? parametersIn(installed), needs);
+  Object.assign(outcome, { verdict, plan, usesAccepted: usesAccepted && hasOurCommandLine(host) });
+
+  writeFiles(host, plan, source, watched);
+  return plan;
 }
 
-/** Follows changes of the node list, and restores our lines after a file was replaced. */
-export async function refreshSettings(host: PostgresqlHost, peers: readonly Peer[]): Promise<void> {
-  const [addresses, accessFile = ""] = host.files.lines("access");
-  // Tools such as rsync preserve the modification time, but cannot set the change time.
-  const changedAt = (path: string) => statSync(path, { throwIfNoEntry: false })?.ctimeMs;
-  const writtenAt = changedAt(host.files.path("access")) ?? 0;
-  const includes = ["paceline-defaults.conf", "paceline.conf"].map(
-    (name) => `${dirname(host.config)}/${name}`,
-  );
-  const watched = [accessFile, host.config, ...includes, `${host.data}/postgresql.auto.conf`];
-  const isIntact =
-    addresses === addressList(peers) &&
-    watched.every((path) => (changedAt(path) ?? 0) <= writtenAt) &&
-    includes.every((path) => existsSync(path)) &&
-    readText(host.config)?.trimEnd().endsWith(LAST_LINE);
-  if (isIntact) return;
-  await writeSettings(host, peers);
-  host.reload();
+/** `source` has the user's settings. */
+function writeFiles(
+  host: PostgresqlHost,
+  plan: SettingsPlan,
+  source: string,
+  watched: WatchedFiles,
+): void {
+  const { owner, files, config } = host;
+  const defaults = settingLines(DEFAULT_SETTINGS);
+  const ours = [
+    ...settingLines(plan.parameters).map((line) => line + DEFINED),
+    ...settingLines(plan.forced),
+    settingLine("include_if_exists", toBytes(files.path("role.conf"))),
+  ];
+  const included = settingLine("include", toBytes(source));
+  share(host, SERVER_FILE, [
+    MARK,
+    ...defaults,
+    included,
+    ...ours,
+    ...settingLines(NO_RECOVERY_TARGET),
+  ]);
+  removeOverrides(host, new Map([...plan.parameters, ...plan.forced]));
+  for (const [name, lines] of [
+    ["paceline-defaults.conf", defaults],
+    ["paceline.conf", ours],
+  ] as const) {
+    watched.watch(`${dirname(config)}/${name}`);
+    owner.store(`${dirname(config)}/${name}`, [MARK, ...lines].join("\n"));
+  }
+  const lines = owner.read(config).split("\n");
+  if (lines.at(-1) !== LAST_LINE && !hasOurCommandLine(host)) recordOverride(host);
+  const own = lines.filter((line) => !line.trimEnd().endsWith(MARK));
+  owner.store(config, [`include 'paceline-defaults.conf' ${MARK}`, ...own, LAST_LINE].join("\n"));
 }
 
-function usersLines({ owner }: PostgresqlHost, path: string): string {
-  return owner
-    .read(path)
-    .split("\n")
-    .filter((line) => !line.endsWith(MARK))
-    .join("\n");
+/** An override may have taken effect since the monitor's observation, and its removal destroys the evidence. */
+function recordOverride(host: PostgresqlHost): void {
+  const names = settingsOf(host.files.lines("role.conf")).get("synchronous_standby_names");
+  if (names && !host.dataHas("standby.signal")) host.files.remember("unprotected");
 }
 
-/** ALTER SYSTEM takes precedence over every include file. */
-function removeOverrides(host: PostgresqlHost): void {
-  const path = `${host.data}/postgresql.auto.conf`;
+function parametersIn(text = ""): Settings {
+  const lines = text.split("\n").filter((line) => line.endsWith(DEFINED));
+  return new Map([RETAINED_WAL, ...settingsOf(lines)]);
+}
+
+/** Like `RuntimeFiles.share`, but for bytes, and an unchanged file keeps its time. Settings can contain passwords. */
+function share({ files, owner }: PostgresqlHost, name: string, lines: readonly string[]): void {
+  const path = files.path(name);
+  const text = lines.join("\n");
+  if (existsSync(path) && owner.read(path) === text) return;
+  writeFileSync(`${path}.new`, `${text}\n`, { encoding: "latin1", mode: 0o600 });
+  chownSync(`${path}.new`, owner.account.uid, owner.account.gid);
+  renameSync(`${path}.new`, path);
+}
+
+/** ALTER SYSTEM takes precedence over every other file. */
+function removeOverrides(host: PostgresqlHost, settings: Settings): void {
+  const path = alteredFile(host);
   if (!existsSync(path)) return;
-  const names = requiredSettings(host).map((line) => line.split(" ")[0]);
-  const override = new RegExp(`^\\s*(${names.join("|")})[\\s=]`, "i");
   const lines = host.owner.read(path).split("\n");
-  host.owner.store(path, lines.filter((line) => !override.test(line)).join("\n"));
+  const nameOf = (line: string): string => parseSetting(unsuspended(line))?.[0] ?? "";
+  const unpinned = hasOurCommandLine(host) ? [] : ["synchronous_commit", "fsync"];
+  if (lines.some((line) => ["synchronous_standby_names", ...unpinned].includes(nameOf(line))))
+    recordOverride(host);
+  host.owner.store(path, lines.filter((line) => !settings.has(nameOf(line))).join("\n"));
 }
 
-async function admitPeers(host: PostgresqlHost, peers: readonly Peer[]): Promise<void> {
-  const lines = peers
-    .flatMap(({ addresses }) => addresses)
-    .map((each) => `host postgres,replication paceline ${asNetwork(each)} scram-sha-256 ${MARK}`);
-  const path = await host.configured("hba_file");
-  host.owner.store(path, [...lines, usersLines(host, path)].join("\n"));
-  // The time of this file counts too.
-  host.files.forget("access");
-  host.files.remember("access", `${addressList(peers)}\n${path}`);
+/** The running `wal_level` counts: with a lower one, `sync_replication_slots` ends the postmaster of some releases. */
+async function detectSlotSync(
+  server: ServerObserver,
+  { values }: SettingsPlan,
+  outcome: Installation,
+): Promise<void> {
+  const { host } = server;
+  if (host.dataVersion() < 17 || !isOn(values.get("sync_replication_slots") ?? "on"))
+    return host.files.forget(SYNCS_SLOTS);
+  outcome.watched.watch(host.files.path(SYNCS_SLOTS));
+  const rows = await server.sql(["SHOW wal_level"]).catch(() => undefined);
+  if (rows === undefined) outcome.retryAt = performance.now() + RETRY_MS;
+  else if (rows[0]?.[0] === "logical") host.files.remember(SYNCS_SLOTS);
+  else host.files.forget(SYNCS_SLOTS);
 }
 
-function asNetwork(address: string): string {
-  if (address.includes(":")) return `${address.replace(/%.*/, "")}/128`;
-  return isIPv4(address) ? `${address}/32` : address;
+function accessFile({ data }: PostgresqlHost, { values }: SettingsPlan): string {
+  return resolve("/", fromBytes(values.get("hba_file") ?? "") || `${data}/pg_hba.conf`);
 }
 
-function addressList(peers: readonly Peer[]): string {
-  return peers.map(({ addresses }) => `,${addresses.join(",")}`).join("");
+function accessNeeds(
+  host: PostgresqlHost,
+  peers: readonly Peer[],
+  { values }: SettingsPlan,
+): AccessNeeds {
+  return {
+    addresses: peers.flatMap(({ addresses }) => addresses),
+    owner: host.owner.account.name,
+    requiresTls: requiresTls(host),
+    offersTls: isOn(values.get("ssl")),
+  };
 }
+
+/** pg_hba_file_rules reads the file as it is on disk, and a server never loads a file with an error. */
+async function installAccess(
+  server: ServerObserver,
+  peers: readonly Peer[],
+  plan: SettingsPlan,
+  outcome: Installation,
+): Promise<void> {
+  const { host } = server;
+  const path = accessFile(host, plan);
+  outcome.watched.watch(path);
+  const install = (rules: readonly string[]): string[] => {
+    const text = composeAccess(host.owner.read(path), rules, accessNeeds(host, peers, plan));
+    host.owner.store(path, text);
+    return text.split("\n");
+  };
+  const installed = definedRules(host.owner.read(path));
+  let wanted = installed;
+  try {
+    wanted = definedAccess(host);
+  } catch (error) {
+    outcome.accessError = errorText(error);
+  }
+  const attempt = JSON.stringify([wanted, host.postmaster()?.pid, [...plan.values]]);
+  if (refused?.attempt === attempt && performance.now() < refused.until) {
+    outcome.retryAt ??= refused.until;
+    outcome.accessError = refused.reason;
+    wanted = installed;
+  }
+  const lines = install(wanted);
+  if (wanted.join("\n") === installed.join("\n")) return;
+  const errors = await server.sql([INVALID_RULES]).catch(() => undefined);
+  const reason = errors?.flatMap(([file, number, error]) => {
+    const [rule] =
+      file === "" || file === path ? definedRules(lines[Number(number) - 1] ?? "") : [];
+    return rule === undefined ? [] : `${JSON.stringify(fromBytes(rule))}: ${error}`;
+  })[0];
+  if (errors !== undefined && reason === undefined) return;
+  // This changes the file, so the next monitor comes here again.
+  install(installed);
+  if (reason === undefined) return;
+  refused = { attempt, reason, until: performance.now() + RETRY_MS };
+  outcome.accessError = reason;
+}
+
+/** A rule with a type and an error is only a remark, such as `hostssl` without TLS. Version 16 added `file_name`. */
+export const INVALID_RULES = `SELECT to_jsonb(r) ->> 'file_name', line_number, coalesce(error, 'the rule is invalid')
+  FROM pg_hba_file_rules() r WHERE type IS NULL`;

@@ -19,10 +19,9 @@ export type Rows = readonly (readonly string[])[];
 
 export const QUERY_MS: Millis = 3_000;
 
-/** Overrides the settings of a database or role that would break the driver's queries. */
+/** Overrides the settings that would break the driver's queries. `synchronous_commit` stays visible for the monitor. */
 export const SESSION_OPTIONS = [
   "search_path=pg_catalog",
-  "synchronous_commit=local",
   "statement_timeout=0",
   "lock_timeout=2s",
   "default_transaction_read_only=off",
@@ -81,6 +80,11 @@ export class PostgresqlHost {
     return existsSync(`${this.data}/${name}`);
   }
 
+  /** The major version of the data; 0 without any. */
+  dataVersion(): number {
+    return Number(readText(`${this.data}/PG_VERSION`) ?? 0);
+  }
+
   /** Also finds a server that the agent did not start. */
   postmaster(): Postmaster | undefined {
     const [first, , , port = "", socket, , , status = ""] =
@@ -118,19 +122,6 @@ export class PostgresqlHost {
     return new Map(
       [...text.matchAll(/^([^:\n]+): *(.*)$/gm)].map(([, label, value]) => [label!, value!]),
     );
-  }
-
-  /** A setting as the files have it. */
-  configured(name: string): Promise<string> {
-    return this.owner.run([
-      `${this.bin}/postgres`,
-      "-C",
-      name,
-      "-D",
-      this.data,
-      "-c",
-      `config_file=${this.config}`,
-    ]);
   }
 
   /** Connects with libpq, exactly as a replica would. The statements are not passed on the command line. */

@@ -1,10 +1,14 @@
 import pg from "pg";
+import { nodeOf } from "../../replication/database-record.ts";
+import type { Confirmers } from "../../replication/member-choice.ts";
 import type { PrimarySteps } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { succeeds } from "../common/driver-attempts.ts";
-import { setRole } from "./managed-settings.ts";
-import { applicationOf, DROP_IDLE_SLOTS, slotOf, standbyNames } from "./replication-names.ts";
+import type { PostgresqlHost } from "./postgresql-host.ts";
+import { applicationOf, slotOf, standbyNames } from "./replication-names.ts";
+import { SYNCS_SLOTS, setRole } from "./role-settings.ts";
 import { type ServerObserver, WAL_SENDERS } from "./server-observer.ts";
+import { findWeakSetting } from "./settings-review.ts";
 import { localTarget } from "./sql-session.ts";
 import { bytesOf, parseLsn } from "./wal-position.ts";
 
@@ -44,13 +48,20 @@ export function primarySteps(
     admitReplicas: (password) => succeeds(() => createRole(server, password)),
     allow: (confirmers) =>
       succeeds(() =>
-        setRole(host, "primary", `synchronous_standby_names = '${standbyNames(confirmers)}'`),
+        setRole(
+          host,
+          "primary",
+          `synchronous_standby_names = '${standbyNames(confirmers)}'`,
+          ...awaitedSlots(host, confirmers),
+        ),
       ),
-    isAllowed: (confirmers) => server.primary?.standbyNames === standbyNames(confirmers),
-    isLimitedTo: (copies) =>
+    isAllowed: (confirmers) =>
+      server.primary?.standbyNames === standbyNames(confirmers) &&
+      awaitedSlots(host, confirmers).every((line) => host.files.lines("role.conf").includes(line)),
+    isLimitedTo: async (copies) =>
       [[], copies, copies.toReversed(), ...copies.map((each) => [each])].some(
         (each) => standbyNames(each) === server.primary?.standbyNames,
-      ),
+      ) && (await findWeakSetting(server)) === undefined,
     isEnforced(confirmers) {
       const names = pg.escapeLiteral(standbyNames(confirmers));
       return server.holds(`current_setting('synchronous_standby_names') = ${names} AND NOT EXISTS (
@@ -66,7 +77,9 @@ export function primarySteps(
       return server.holds(["true", ...conditions].join(" AND "));
     },
     // Sessions stop committing alone only when the checkpointer has read the setting.
-    checkpoint: (tag) => checkpoints.hasEnded(server, tag),
+    checkpoint: async (tag) =>
+      (tag === undefined || (await findWeakSetting(server)) === undefined) &&
+      checkpoints.hasEnded(server, tag),
     // This shortens the shutdown checkpoint, during which clients are refused.
     async prepareShutdown() {
       await succeeds(() => server.sql(["CHECKPOINT"], 60_000));
@@ -80,6 +93,19 @@ export function primarySteps(
   };
 }
 
+/**
+ * A consumer of a failover slot must not get ahead of a successor, so it waits for all members. An absent replica
+ * holds it up only until it has left them.
+ */
+function awaitedSlots({ files }: PostgresqlHost, confirmers: Confirmers): string[] {
+  const name = "synchronized_standby_slots";
+  if (!files.has(SYNCS_SLOTS)) return [];
+  if (confirmers.length === 0)
+    return files.lines("role.conf").filter((line) => line.startsWith(name));
+  const slots = confirmers === "alone" ? [] : confirmers.map((each) => slotOf(nodeOf(each)));
+  return [`${name} = '${slots.join(",")}'`];
+}
+
 /** Keeps one slot for each other data node. A slot that has exceeded max_retained_wal is created again. */
 async function maintainSlots(server: ServerObserver, nodes: readonly string[]): Promise<void> {
   const { files, settings } = server.host;
@@ -88,7 +114,8 @@ async function maintainSlots(server: ServerObserver, nodes: readonly string[]): 
     return;
   const wanted = `'{${slots.join(",")}}'::name[]`;
   await server.sql([
-    `${DROP_IDLE_SLOTS} AND (wal_status = 'lost' OR slot_name <> ALL (${wanted}))`,
+    `SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+      WHERE starts_with(slot_name, 'paceline_') AND NOT active AND (wal_status = 'lost' OR slot_name <> ALL (${wanted}))`,
     `SELECT pg_create_physical_replication_slot(wanted, true) FROM unnest(${wanted}) wanted
       WHERE wanted NOT IN (SELECT slot_name FROM pg_replication_slots)`,
   ]);
@@ -98,6 +125,9 @@ async function maintainSlots(server: ServerObserver, nodes: readonly string[]): 
 /** The settings keep the password out of logs. The functions are those that pg_rewind needs. */
 async function createRole(server: ServerObserver, password: string): Promise<void> {
   const verb = (await server.holds("to_regrole('paceline') IS NULL")) ? "CREATE" : "ALTER";
+  const timeouts = await server.sql([
+    "SELECT name FROM pg_settings WHERE name IN ('statement_timeout', 'idle_session_timeout', 'transaction_timeout')",
+  ]);
   const statements = [
     "SET log_statement = none",
     "SET log_min_error_statement = panic",
@@ -105,7 +135,11 @@ async function createRole(server: ServerObserver, password: string): Promise<voi
     "SET pg_stat_statements.track_utility = off",
     "SET password_encryption = 'scram-sha-256'",
     "BEGIN",
+    // No replica can confirm before it has this password.
+    "SET LOCAL synchronous_commit = local",
     `${verb} ROLE paceline LOGIN REPLICATION PASSWORD ${pg.escapeLiteral(password)}`,
+    // A timeout for all sessions would end rewinds, and the synchronization of slots.
+    ...timeouts.map(([name]) => `ALTER ROLE paceline SET ${name} = 0`),
     "GRANT pg_monitor TO paceline",
     "GRANT CONNECT ON DATABASE postgres TO paceline",
     `GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),

@@ -4,9 +4,6 @@ import type { Confirmers } from "../../replication/member-choice.ts";
 import type { Peer } from "../../replication/replica-group.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 
-export const DROP_IDLE_SLOTS =
-  "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE starts_with(slot_name, 'paceline_') AND NOT active";
-
 /** A slot's name allows only lower-case letters, digits and underscores. */
 export function slotOf(node: string): string {
   if (/^[a-z0-9]{1,39}$/.test(node)) return `paceline_${node}`;
@@ -26,9 +23,41 @@ export function standbyNames(confirmers: Confirmers): string {
   return `ANY 1 (${confirmers.map((each) => `"${applicationOf(each)}"`).join(",")})`;
 }
 
-export function connectionTo({ files }: PostgresqlHost, { addresses, port }: Peer): string {
-  return (
-    `host=${addresses.join(",")} port=${port} user=paceline passfile=${files.path("pgpass")} connect_timeout=2` +
-    " keepalives_idle=5 keepalives_interval=2 tcp_user_timeout=10000"
+export function connectionTo(host: PostgresqlHost, { addresses, port }: Peer): string {
+  return withTransport(
+    host,
+    `host=${addresses.join(",")} port=${port} user=paceline passfile=${host.files.path("pgpass")} connect_timeout=2` +
+      " keepalives_idle=5 keepalives_interval=2 tcp_user_timeout=10000",
   );
+}
+
+export function requiresTls(host: PostgresqlHost): boolean {
+  return (host.parameter("replication_tls") ?? "prefer") !== "prefer";
+}
+
+/** Gives a connection string the current TLS parameters, and the database that the synchronization of slots needs. */
+export function withTransport(host: PostgresqlHost, connection: string): string {
+  const isStrict = requiresTls(host);
+  const options = {
+    dbname: "postgres",
+    sslmode: isStrict ? host.parameter("replication_tls") : undefined,
+    // With `prefer`, libpq would answer a bad certificate by connecting without TLS.
+    sslrootcert: isStrict ? host.parameter("replication_ca_file") : undefined,
+    // libpq prefers GSSAPI encryption, whatever sslmode says.
+    gssencmode: isStrict ? "disable" : undefined,
+  };
+  const earlier = new RegExp(` (${Object.keys(options).join("|")})=(\\\\.|[^ \\\\])*`, "gs");
+  const current = Object.entries(options).map(([name, value]) =>
+    value === undefined ? "" : ` ${name}=${value.replace(/[\s'\\]/g, "\\$&")}`,
+  );
+  return connection.replace(earlier, "") + current.join("");
+}
+
+/** The remedy for an error of libpq on a connection to another node. */
+export function connectionRemedy(error: string): string {
+  if (/does not support SSL|no encryption|SSL off/.test(error))
+    return "set ssl = on with a certificate there, or stop requiring TLS in replication-tls and pg_hba.conf";
+  return /SSL error|certificate/.test(error)
+    ? "check the certificate there, and replication-ca-file on this node"
+    : "check listen_addresses and the firewall there";
 }

@@ -10,8 +10,8 @@ import type {
 import { uptimeCentiseconds } from "../common/runtime-files.ts";
 import { isCatchingUp } from "./archive-catch-up.ts";
 import { isRecovering } from "./archive-recovery.ts";
-import { hasRole } from "./managed-settings.ts";
 import type { PostgresqlHost, Postmaster, Rows } from "./postgresql-host.ts";
+import { hasRole } from "./role-settings.ts";
 import { isLockTimeout, NoAnswer, ServerHangs, type SqlSession } from "./sql-session.ts";
 import { lastRecord } from "./wal-end.ts";
 import { bytesOf, timelineOf } from "./wal-position.ts";

@@ -1,28 +1,30 @@
-import { chmodSync, chownSync, existsSync, mkdirSync, rmSync, statSync } from "node:fs";
+import { existsSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { errorText } from "../../core/error-text.ts";
+import { runBlocking } from "../../io/process/start-process.ts";
 import type { Peer } from "../../replication/replica-group.ts";
 import type { ServerSteps } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { freeMegabytes } from "../common/data-owner.ts";
 import { succeeds } from "../common/driver-attempts.ts";
 import { withOutputTo } from "../common/runtime-files.ts";
-import { refreshSettings, setRole, writeSettings } from "./managed-settings.ts";
+import type { Settings } from "./config-lines.ts";
+import {
+  lastInstallation,
+  refreshSettings,
+  SERVER_FILE,
+  writeSettings,
+} from "./managed-settings.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
+import { INHERITED_LIMITS, pinnedSettings } from "./required-settings.ts";
+import { SYNCS_SLOTS, setRole } from "./role-settings.ts";
 import type { ServerObserver } from "./server-observer.ts";
 import { reviewServer } from "./server-review.ts";
+import { isVolatile, runtimeDirectories } from "./settings-trial.ts";
+import { removeUnusedPlaceholders } from "./timeline-choice.ts";
 
 const SOCKET_DIRECTORY = "/run/postgresql";
 const FREE_MEGABYTES_MIN = 16;
-
-/** Each setting with its name in the output of pg_controldata. */
-const INHERITED_LIMITS = {
-  max_connections: "max_connections",
-  max_worker_processes: "max_worker_processes",
-  max_wal_senders: "max_wal_senders",
-  max_prepared_transactions: "max_prepared_xacts",
-  max_locks_per_transaction: "max_locks_per_xact",
-};
 
 const NEEDS_COPY = {
   down: /^(requested timeline|could not locate)/,
@@ -45,9 +47,10 @@ export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
     },
     isStarting: () => (host.postmaster()?.status ?? "ready") !== "ready",
     shutDown: (mode) => succeeds(() => host.end(mode)),
-    refreshSettings: (peers) => refreshSettings(host, peers).then(() => undefined, errorText),
-    reviewServer: () => reviewServer(server),
-    hasSpace: () => freeMegabytes(host.data) >= FREE_MEGABYTES_MIN,
+    refreshSettings: (peers) => refreshSettings(server, peers).then(() => undefined, errorText),
+    reviewServer: (peers) => reviewServer(server, peers, () => currentLog(host)),
+    hasSpace: () =>
+      [host.data, `${host.data}/pg_wal`].every((each) => freeMegabytes(each) >= FREE_MEGABYTES_MIN),
     logFile: () => currentLog(host),
     async diagnose(state) {
       const reason = (state === "down" && files.recall("launch-error")) || (await lastFatal(host));
@@ -61,37 +64,51 @@ export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
 
 async function launch(host: PostgresqlHost, peers: readonly Peer[]): Promise<void> {
   const { files, owner, data } = host;
-  const limits = files.has("launched") ? await inheritedLimits(host) : [];
-  files.forget("launched", "launch-error", "starting", "role.conf", "pgpass");
+  files.forget("launched", "launch-error", "starting", "role.conf", "pgpass", SYNCS_SLOTS);
   files.hasLasted("launched", 0);
   await host.end("leftovers");
-  if (!existsSync(SOCKET_DIRECTORY)) {
-    mkdirSync(SOCKET_DIRECTORY);
-    chownSync(SOCKET_DIRECTORY, owner.account.uid, owner.account.gid);
-    chmodSync(SOCKET_DIRECTORY, 0o2775);
-  }
   // Rule 1.
   setRole(host, "launched");
-  await writeSettings(host, peers);
+  const [{ values, parameters }, control] = await Promise.all([
+    writeSettings(host, peers),
+    host.controlData(),
+  ]);
+  for (const path of [SOCKET_DIRECTORY, ...runtimeDirectories(values).filter(isVolatile)]) {
+    if (existsSync(path)) continue;
+    const create = [
+      "install",
+      "-d",
+      "-m",
+      "2775",
+      "-o",
+      owner.account.name,
+      "-g",
+      String(owner.account.gid),
+      path,
+    ] as const;
+    // Below a directory of the owner, root could be redirected with a symbolic link.
+    if (/^(\/var)?\/run\/[^/]+\/?$/.test(path)) runBlocking(create);
+    else await owner.run(["mkdir", "-p", path]);
+  }
+  removeUnusedPlaceholders(host);
   owner.touch(`${data}/standby.signal`);
   owner.act(() => rmSync(`${data}/postmaster.pid`, { force: true }));
-  const options = [`config_file=${host.config}`, `data_directory=${data}`, ...limits].flatMap(
-    (each) => ["-c", each],
-  );
+  const options = [
+    ["config_file", files.path(SERVER_FILE)],
+    ["data_directory", data],
+    ...pinnedSettings(host.dataVersion(), parameters),
+    ...inheritedLimits(values, control),
+  ].flatMap(([name, value]) => ["-c", `${name}=${value}`]);
   const program = withOutputTo(host.log, [`${host.bin}/postgres`, "-D", data, ...options]);
   files.startDetached("server", "launch-error", owner.command(program), owner.env);
 }
 
 /** A standby refuses to start with lower limits than its primary had. */
-async function inheritedLimits(host: PostgresqlHost): Promise<string[]> {
-  const control = await host.controlData();
-  const limits: string[] = [];
-  for (const [name, label] of Object.entries(INHERITED_LIMITS)) {
-    const needed = Number(control.get(`${label} setting`));
-    if (needed > (await host.configured(name).then(Number, () => needed)))
-      limits.push(`${name}=${needed}`);
-  }
-  return limits;
+function inheritedLimits(configured: Settings, control: Settings): [string, string][] {
+  return [...INHERITED_LIMITS].flatMap(([name, { label, initial }]) => {
+    const needed = control.get(label) ?? "";
+    return Number(needed) > Number(configured.get(name) ?? initial) ? [[name, needed]] : [];
+  });
 }
 
 /** With logging_collector, which is Red Hat's default, only errors before its start reach our log. */
@@ -110,5 +127,7 @@ function currentLog({ owner, data, log }: PostgresqlHost): string {
 async function lastFatal(host: PostgresqlHost): Promise<string> {
   const tail = await host.owner.run(["tail", "-n", "30", currentLog(host)]).catch(() => "");
   const messages = [...tail.matchAll(/^.*(?:FATAL|PANIC): +(.*)/gm)].map(([, message]) => message!);
-  return messages.findLast((each) => !each.includes("the database system is")) ?? "";
+  const fatal = messages.findLast((each) => !each.includes("the database system is")) ?? "";
+  const cause = lastInstallation()?.verdict?.filesError?.text;
+  return cause !== undefined && fatal.endsWith("contains errors") ? cause : fatal;
 }

@@ -152,7 +152,19 @@ async function orDisconnect<Result>(
   }
 }
 
-function logIn({ owner }: PostgresqlHost, server: Postmaster, isReplication: boolean): Login {
+/** The session is neither logged nor ended for being idle. An unknown name would refuse the login. */
+function lastingOptions(version: number): string {
+  const settings = [
+    ...["log_statement=none", "log_duration=off", "log_min_duration_statement=-1"],
+    "log_replication_commands=off",
+    ...(version >= 14 ? ["idle_session_timeout=0"] : []),
+    ...(version >= 17 ? ["transaction_timeout=0"] : []),
+  ];
+  return [SESSION_OPTIONS, ...settings].join(" -c ");
+}
+
+function logIn(host: PostgresqlHost, server: Postmaster, isReplication: boolean): Login {
+  const { owner } = host;
   const socket = new Socket();
   const client = new pg.Client({
     host: server.host,
@@ -160,7 +172,7 @@ function logIn({ owner }: PostgresqlHost, server: Postmaster, isReplication: boo
     user: owner.account.name,
     database: "postgres",
     application_name: "paceline",
-    options: SESSION_OPTIONS,
+    options: lastingOptions(host.dataVersion()),
     password: () => Promise.reject(new Error("the server asks for a password")),
     stream: () => socket,
     types: AS_TEXT,

@@ -7,9 +7,10 @@ import type { StandbySteps, StreamCheck } from "../../replication/replication-st
 import type { Driven } from "../common/agent-calls.ts";
 import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
 import { catchUpOrCopy } from "./archive-catch-up.ts";
-import { hasRole, setRole } from "./managed-settings.ts";
+import { settingLine } from "./config-lines.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
-import { applicationOf, connectionTo, DROP_IDLE_SLOTS, slotOf } from "./replication-names.ts";
+import { applicationOf, connectionRemedy, connectionTo, slotOf } from "./replication-names.ts";
+import { hasRole, setRole } from "./role-settings.ts";
 import { hasNeverAttached, type ServerObserver } from "./server-observer.ts";
 import { skipUsedTimelines } from "./timeline-choice.ts";
 import { bytesOf, parseLsn, segmentName, timelineOf } from "./wal-position.ts";
@@ -32,7 +33,10 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
           host,
           tag,
           `primary_slot_name = '${slotOf(host.settings.self)}'`,
-          `primary_conninfo = '${connectionTo(host, source)} application_name=${applicationOf(copy)} options=-cwal_sender_timeout=10s'`,
+          settingLine(
+            "primary_conninfo",
+            `${connectionTo(host, source)} application_name=${applicationOf(copy)} options=-cwal_sender_timeout=10s`,
+          ),
         ),
       ),
     isAttached: (tag) => hasRole(host, tag),
@@ -42,7 +46,7 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
         setRole(
           host,
           "fetching",
-          `primary_conninfo = '${connectionTo(host, source)}'`,
+          settingLine("primary_conninfo", connectionTo(host, source)),
           ...NO_DELAY,
         ),
       ),
@@ -69,9 +73,6 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
           : { kind: "ready" },
       ),
     trimLog: (end) => succeeds(() => trimLog(server, end)),
-    async releaseLog() {
-      await succeeds(() => server.sql([DROP_IDLE_SLOTS]));
-    },
     async promote() {
       await succeeds(() => skipUsedTimelines(server));
       if (
@@ -137,7 +138,7 @@ function askPrimary(
     ([row = []]) => judge(row),
     (error: unknown) => ({
       kind: "unreachable",
-      problem: `the primary ${source.name} cannot be queried: ${errorText(error)} | check listen_addresses and the firewall there`,
+      problem: `the primary ${source.name} cannot be queried: ${errorText(error)} | ${connectionRemedy(errorText(error))}`,
     }),
   );
 }

@@ -187,7 +187,6 @@ export class ModelledNode {
       },
       checkStream: ({ name }) => (world.reach(this.name, name) ? { kind: "ready" } : unreachable),
       trimLog: () => true,
-      releaseLog: () => undefined,
       promote: () => this.server?.promote(),
 
       retainLog: () => undefined,

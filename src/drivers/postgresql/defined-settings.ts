@@ -1,0 +1,52 @@
+/* The server's configuration as far as the cluster's definition gives it. */
+import { isIPv6 } from "node:net";
+import { DaemonLink } from "../common/host-steps.ts";
+import { readText } from "../common/runtime-files.ts";
+import { ruleMistake } from "./access-rules.ts";
+import { type Settings, toBytes } from "./config-lines.ts";
+import type { PostgresqlHost } from "./postgresql-host.ts";
+
+const NAME = /^(?!include(_dir|_if_exists)?$)[a-z_]\w*(\.[a-z_]\w*)?$/i;
+
+export const RETAINED_WAL = ["max_slot_wal_keep_size", "8GB"] as const;
+
+/** Includes `max_retained_wal`. Throws if the parameter is malformed. */
+export function definedParameters(host: PostgresqlHost): Settings {
+  const entries = Object.entries(JSON.parse(host.parameter("parameters") ?? "{}") as object);
+  const odd = entries.find(([name]) => !NAME.test(name));
+  if (odd !== undefined) throw new Error(`${JSON.stringify(odd[0])} is not the name of a setting`);
+  return new Map([
+    ...entries.map(([name, value]) => [name.toLowerCase(), toBytes(String(value))] as const),
+    [RETAINED_WAL[0], host.parameter("max_retained_wal") ?? RETAINED_WAL[1]],
+  ]);
+}
+
+/** Throws if a rule is malformed. */
+export function definedAccess(host: PostgresqlHost): string[] {
+  return (JSON.parse(host.parameter("hba") ?? "[]") as string[]).map((line) => {
+    const mistake = ruleMistake(line);
+    if (mistake !== undefined) throw new Error(`${JSON.stringify(line)}: ${mistake}`);
+    return toBytes(line);
+  });
+}
+
+/** The short form `NAME` calls its parts NAME-server, NAME-ip and NAME-read-ip. */
+export function databaseName({ settings }: PostgresqlHost): string {
+  return settings.resource.replace(/-server$/, "");
+}
+
+/** The address is not a parameter of the agent, so that a change of it leaves the servers alone. */
+export async function serviceAddresses(host: PostgresqlHost): Promise<string[]> {
+  const daemon = new DaemonLink(host.call.env);
+  const resource = `${databaseName(host)}-ip`;
+  const request = { method: "setting", section: "params", resource, name: "ip" } as const;
+  const answer = await daemon.ask((client) => client.request(request, { timeoutMs: 3_000 }));
+  daemon.close();
+  const words = `${answer?.value ?? ""} ${host.parameter("read_address") ?? ""}`.match(/[^\s,]+/g);
+  return (words ?? []).map((each) => each.replace(/[/%].*/, ""));
+}
+
+export function canBindAbsent(address: string): boolean {
+  const family = isIPv6(address) ? "ipv6" : "ipv4";
+  return readText(`/proc/sys/net/${family}/ip_nonlocal_bind`)?.trim() === "1";
+}

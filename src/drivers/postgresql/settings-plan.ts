@@ -1,0 +1,165 @@
+/* Reads the user's configuration, and decides what can be installed on top of it. */
+import { readdirSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { errorText } from "../../core/error-text.ts";
+import { standbyRestoreCommand } from "./archive-catch-up.ts";
+import {
+  type ConfigLine,
+  type ConfigReader,
+  flatten,
+  type Settings,
+  settingLines,
+  settingsOf,
+  toBytes,
+} from "./config-lines.ts";
+import { definedParameters, RETAINED_WAL } from "./defined-settings.ts";
+import type { PostgresqlHost } from "./postgresql-host.ts";
+import {
+  type ClusterNeeds,
+  type Correction,
+  correctionsOf,
+  DEFAULT_SETTINGS,
+  NO_RECOVERY_TARGET,
+  requiredSettings,
+} from "./required-settings.ts";
+import type { Objection, Trial } from "./settings-trial.ts";
+
+/** Reads files as their owner, and notices later changes of them. */
+export class WatchedFiles implements ConfigReader {
+  readonly #host: PostgresqlHost;
+  readonly #stamps = new Map<string, string>();
+
+  constructor(host: PostgresqlHost) {
+    this.#host = host;
+  }
+
+  watch(path: string): void {
+    if (!this.#stamps.has(path)) this.#stamps.set(path, stampOf(path));
+  }
+
+  hasChanged(): boolean {
+    return [...this.#stamps].some(([path, stamp]) => stampOf(path) !== stamp);
+  }
+
+  read(path: string): string | undefined {
+    return this.#attempt(path, () => this.#host.owner.read(path));
+  }
+
+  list(directory: string): readonly string[] | undefined {
+    return this.#attempt(directory, () =>
+      this.#host.owner
+        .act(() => readdirSync(directory, { withFileTypes: true }))
+        .flatMap((each) => (each.isDirectory() ? [] : each.name)),
+    );
+  }
+
+  #attempt<Result>(path: string, work: () => Result): Result | undefined {
+    this.watch(path);
+    try {
+      return work();
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+/** Tools such as rsync preserve the modification time, but cannot set the change time. */
+export function stampOf(path: string): string {
+  try {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    return `${stats?.ino} ${stats?.size} ${stats?.ctimeMs}`;
+  } catch {
+    return "";
+  }
+}
+
+export interface UserConfig {
+  /** postgresql.conf and the files that it includes. */
+  readonly files: readonly ConfigLine[];
+  /** ALTER SYSTEM. */
+  readonly altered: readonly ConfigLine[];
+}
+
+export function alteredFile({ data }: PostgresqlHost): string {
+  return `${data}/postgresql.auto.conf`;
+}
+
+export function readUserConfig(host: PostgresqlHost, reader: ConfigReader): UserConfig {
+  const optional = (path: string): ConfigLine[] =>
+    reader.read(path) === undefined ? [] : flatten(reader, path);
+  // A new copy of a Debian database has no configuration files yet.
+  const isOptional = dirname(host.config) === host.data && !host.dataHas("postgresql.conf");
+  return {
+    files: isOptional ? optional(host.config) : flatten(reader, host.config),
+    altered: optional(alteredFile(host)),
+  };
+}
+
+export interface SettingsPlan {
+  readonly parameters: Settings;
+  readonly corrections: readonly Correction[];
+  /** These follow the parameters. */
+  readonly forced: Settings;
+  /** All lines that the server would read at its start, and their result. */
+  readonly lines: readonly ConfigLine[];
+  readonly values: Settings;
+}
+
+export function planSettings(
+  host: PostgresqlHost,
+  { files, altered }: UserConfig,
+  parameters: Settings,
+  needs: ClusterNeeds,
+): SettingsPlan {
+  const from = (origin: string, settings: Settings): ConfigLine[] =>
+    settingLines(settings).map((text) => ({ text, origin }));
+  const valuesOf = (lines: readonly ConfigLine[]): Settings =>
+    settingsOf(lines.map(({ text }) => text));
+  const chosen = [
+    ...from("paceline", DEFAULT_SETTINGS),
+    ...files,
+    ...altered,
+    ...from("the definition", parameters),
+  ];
+  const corrections = correctionsOf(valuesOf(chosen), needs);
+  const forced = new Map([
+    ...corrections.map(({ name, value }) => [name, value] as const),
+    ...requiredSettings(
+      host.dataVersion() || Number.POSITIVE_INFINITY,
+      parameters,
+      toBytes(standbyRestoreCommand(host)),
+    ),
+  ]);
+  const lines = [...chosen, ...from("paceline", new Map([...forced, ...NO_RECOVERY_TARGET]))];
+  return { parameters, corrections, forced, lines, values: valuesOf(lines) };
+}
+
+export interface Verdict {
+  /** Undefined unless the server would start with those of the definition. */
+  readonly parameters?: Settings;
+  readonly parametersError?: string;
+  readonly filesError?: Objection;
+}
+
+/** Tries the definition's parameters, and after a failure finds out whether the node's files are to blame. */
+export async function judgeSettings(
+  host: PostgresqlHost,
+  config: UserConfig,
+  needs: ClusterNeeds,
+  tryOut: (trial: Omit<Trial, "parent">) => Promise<Objection | undefined>,
+): Promise<Verdict> {
+  const isThorough = host.parameter("parameters") !== undefined;
+  const attempt = (parameters: Settings): Promise<Objection | undefined> =>
+    tryOut({ lines: planSettings(host, config, parameters, needs).lines, isThorough });
+  let parameters: Settings | undefined;
+  let parametersError: string | undefined;
+  try {
+    parameters = definedParameters(host);
+  } catch (error) {
+    parametersError = errorText(error);
+  }
+  if (parameters !== undefined) parametersError = (await attempt(parameters))?.text;
+  if (parametersError === undefined) return { parameters: parameters! };
+  const filesError = await attempt(new Map([RETAINED_WAL]));
+  return filesError === undefined ? { parametersError } : { filesError };
+}
