@@ -3,7 +3,7 @@ import { beginGeneration, isChosen, offerFirst } from "./data-actions.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import { firstStep } from "./first-database.ts";
 import type { Peer } from "./replica-group.ts";
-import { type Procedure, step } from "./replication-steps.ts";
+import { isMarked, type Procedure, step } from "./replication-steps.ts";
 
 /**
  * Records a running primary without a restart. While that waits, only a primary that has replicas keeps running:
@@ -12,6 +12,8 @@ import { type Procedure, step } from "./replication-steps.ts";
 export function* adoptRunningPrimary(
   db: DatabaseInstance,
 ): Procedure<"adopted" | "waiting" | "refused"> {
+  // The cluster would treat a primary that was started by hand as a failure, and restart it.
+  if (yield* isMarked("unpromoted")) return "refused";
   const data = yield* step("inspectData", "checkpoint");
   // The position must be newer than the replicas' reports.
   yield* db.observe();

@@ -42,6 +42,7 @@ const PATIENCE_MS: Readonly<Record<UnansweredState["cause"], Millis>> = {
 const LOCK_REMEDY = "end the transaction that locks a system catalog on the primary";
 
 export function* runAction(db: DatabaseInstance, action: DatabaseAction): Procedure<ActionResult> {
+  if (action === "start" || action === "demote") yield* step("remember", "unpromoted");
   switch (action) {
     case "monitor":
       return yield* monitor(db);

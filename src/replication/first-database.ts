@@ -36,7 +36,7 @@ export function firstStep(
     );
   if (unreplicated)
     return wait(
-      `this database has ${unreplicated}, which the cluster would empty | start it by hand to save their contents, or: paceline resource choose-data ${resource} ${own.name} --accept-loss`,
+      `this database has ${unreplicated}, which the cluster would empty | to save their contents, stop ${resource} and run the server by hand; then: paceline resource choose-data ${resource} ${own.name} --accept-loss`,
     );
   const others = holders.filter(({ name }) => name !== own.name);
   const areReplicas =

@@ -11,6 +11,7 @@ import { type Procedure, step, within } from "./replication-steps.ts";
 import { isHeldForFork } from "./vote-count.ts";
 
 const WITHOUT_REPLICA_MS = 2_000;
+const BECOMING_SYNC_MS = 10_000;
 const REMOVAL_MS = 1_000;
 
 function mayCommitAlone({ settings, nodes }: DatabaseInstance): boolean {
@@ -34,6 +35,8 @@ export function* maintainMembers(db: DatabaseInstance): Procedure {
   const { members, floor, mode } = db.record;
   const current = yield* step("selectCurrent", eligibleMembers(db.group, db.settings));
   const wanted = yield* chooseMembers(db, current);
+  if (mode === db.settings.durability || current.length === 0)
+    yield* step("forget", "becoming-sync");
   if (mode !== db.settings.durability) yield* changeDurability(db, current);
   else if (wanted.join() !== members.join() || !(yield* step("isAllowed", confirmersOf(db))))
     yield* changeMembers(db, wanted);
@@ -49,6 +52,8 @@ function* changeDurability(db: DatabaseInstance, current: readonly CopyId[]): Pr
     const isRecorded = members.join() === db.record.members.join();
     if (isRecorded && (yield* step("isAllowed", members))) yield* recordFloor(db, { mode: "sync" });
     else if (yield* db.change({ members })) yield* step("allow", members);
+    if (db.record.mode === "async" && (yield* step("hasLasted", "becoming-sync", BECOMING_SYNC_MS)))
+      db.report.problem ||= `the change to synchronous commit is not complete, and commits may wait | if this lasts, see ${yield* step("logFile")}`;
   } else if (mayCommitAlone(db))
     yield* recordAndAllow(db, { mode: "sync", members, floor: undefined });
   else {

@@ -120,6 +120,7 @@ export type StreamCheck =
  * `up`: the server has answered. `promoted`: the cluster regards it as the primary. `failed`: a monitor has failed.
  * `handing-over`: a demotion has begun whose successor needs the whole log. `copy`: the last valid label.
  * `unprotected`: commits may have been confirmed without a member, and the record does not say so yet.
+ * `unpromoted`: the cluster has started or demoted this instance, and did not find it as a primary.
  * `adopting`: the server was a primary before there was a record. `unreplicated`: what its restart will discard.
  */
 export type Mark =
@@ -130,6 +131,7 @@ export type Mark =
   | "unprotected"
   | "copy"
   | "adopting"
+  | "unpromoted"
   | "unreplicated"
   | Timer;
 export type Timer =
@@ -138,6 +140,7 @@ export type Timer =
   | "launched"
   | "stalled"
   | "replay-behind"
+  | "becoming-sync"
   | "without-replica"
   | "job-failed";
 

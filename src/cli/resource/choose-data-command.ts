@@ -82,6 +82,10 @@ async function statusAfterStart(
   }
 }
 
+function dataOf(offer: string): string | undefined {
+  return offer.split(" ").at(-1);
+}
+
 /** Returns false if the agent learns of a newer copy in the meantime, and changes its offer to one that is not allowed. */
 async function answer(
   client: ControlClient,
@@ -96,13 +100,21 @@ async function answer(
   } as const;
   const read = async (name: string): Promise<string | null> =>
     (await client.request({ ...chosen, name, action: "get" })).value;
-  await client.request({ ...chosen, action: "set", value: `${offer} ${node}` });
+  const accept = (each: string) =>
+    client.request({ ...chosen, action: "set", value: `${each} ${node}` });
+  let answered = offer;
+  await accept(offer);
   let isAccepted: boolean | undefined;
   for (let poll = 0; poll < POLLS && isAccepted === undefined; poll++) {
     await sleep(POLL_MS);
     const latest = await read(`paceline-choice-${resource}`);
     if ((await read(chosen.name)) === "done") isAccepted = true;
     else if (!isAllowed(latest ?? offer)) isAccepted = false;
+    else if (latest !== null && latest !== answered && dataOf(latest) === dataOf(offer)) {
+      // A failed election renews the offer.
+      answered = latest;
+      await accept(latest);
+    }
   }
   await client.request({ ...chosen, action: "delete" });
   if (isAccepted !== undefined) return isAccepted;
