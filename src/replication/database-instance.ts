@@ -138,6 +138,10 @@ export class DatabaseInstance {
     Object.assign(this.report, facts);
   }
 
+  warn(message: string | undefined): void {
+    this.report.warning = joinMessages(this.report.warning, message);
+  }
+
   *observe(): Procedure<ServerState["state"]> {
     this.server = yield* step("observe");
     if ("position" in this.server) {
@@ -235,14 +239,14 @@ export class DatabaseInstance {
   *review(): Procedure<ServerReview> {
     const review = yield* step("reviewServer", this.group.peers);
     this.report.problem ||= review.problem ?? "";
-    this.report.warning ||= review.warning ?? "";
+    this.warn(review.warning);
     return review;
   }
 
   *publish(): Procedure {
     const { resource, hasReadAddress } = this.settings;
     const { phase, score, replication, problem, offer, readable } = this.report;
-    const warning = joinMessages(this.report.warning, yield* step("describeSetAside"));
+    this.warn(yield* step("describeSetAside"));
     // The label cannot be checked without the record. A blank would tell the peers that the copy is gone.
     const isUnread = this.label === undefined && phase === "starting";
     const copy = (isUnread && (yield* step("recall", "copy"))) || this.own.copy;
@@ -255,7 +259,7 @@ export class DatabaseInstance {
       }),
       ...(score !== undefined && { [`master-${resource}`]: score }),
       [reportAttribute("problem", resource)]: oneLine(problem),
-      [reportAttribute("warning", resource)]: oneLine(warning),
+      [reportAttribute("warning", resource)]: oneLine(this.report.warning),
     });
   }
 

@@ -77,8 +77,9 @@ function* limitLag(db: DatabaseInstance): Procedure {
   const limit = engine.before(server.position, maxLagBytes);
   if (server.acknowledged.every((each) => engine.includes(each, limit))) return;
   if (engine.includes(floor, limit) || (yield* db.change({ floor: limit })))
-    db.report.warning ||=
-      "a replica lags by more than max-lag, and would not be promoted as it is | see the replicas in `paceline status`";
+    db.warn(
+      "a replica lags by more than max-lag, and would not be promoted as it is | see the replicas in `paceline status`",
+    );
 }
 
 function* chooseMembers(

@@ -48,7 +48,9 @@ function* reportRisks(db: DatabaseInstance): Procedure {
     db.report.replication += " ahead=yes";
   const unreplicated = yield* step("recall", "unreplicated");
   if (unreplicated)
-    db.report.warning ||= `the next restart or switchover empties ${unreplicated} | save their contents first if you need them`;
+    db.warn(
+      `the next restart or switchover empties ${unreplicated} | save their contents first if you need them`,
+    );
 }
 
 /**
