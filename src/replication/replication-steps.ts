@@ -1,13 +1,9 @@
-/*
- * An agent's action is a generator that yields one step at a time, and receives its result. A driver carries the
- * steps out on a real server, and the simulator on a model. Either may abandon the action after any step.
- */
-import type { Instant, Millis } from "../core/units.ts";
-import type { RecordAnswer, RecordRequest } from "../model/agents/agent-record.ts";
+/* The steps that the actions of a database yield, and what they learn about the local server. */
 import type { Position } from "./database-engine.ts";
 import type { CopyId, DatabaseRecord, Durability } from "./database-record.ts";
 import type { Confirmers } from "./member-choice.ts";
 import type { DataPhase, Peer } from "./replica-group.ts";
+import { type CommonSteps, type NamedStep, type ProcedureOf, stepsOf } from "./step-procedure.ts";
 
 export interface InstanceSettings {
   readonly resource: string;
@@ -144,21 +140,7 @@ export type Timer =
   | "without-replica"
   | "job-failed";
 
-/** The steps that are the same for all engines. */
-export interface HostSteps {
-  /** Returns undefined on any failure. A swap may then still take effect. */
-  record(request: Omit<RecordRequest, "method">): RecordAnswer | undefined;
-  /** Sets transient attributes, and deletes empty ones. */
-  publish(attributes: Readonly<Record<string, string>>): void;
-  now(): Instant;
-  pause(ms: Millis): void;
-  randomHex(bytes: number): string;
-  recall(mark: Mark): string | undefined;
-  remember(mark: Mark, value?: string): void;
-  forget(...marks: Mark[]): void;
-  /** Counts from the first such step after the timer was forgotten. */
-  hasLasted(timer: Timer, ms: Millis): boolean;
-}
+export type HostSteps = CommonSteps<Mark, Timer>;
 
 /** In these steps, a boolean result is false on any failure. */
 export interface ServerSteps {
@@ -241,34 +223,14 @@ export interface DataSteps {
 
 export type Steps = HostSteps & ServerSteps & StandbySteps & PrimarySteps & DataSteps;
 
-export interface Step {
-  readonly name: keyof Steps;
-  readonly args: readonly unknown[];
-}
+export type Step = NamedStep<keyof Steps>;
 
-export type Procedure<Result = void> = Generator<Step, Result, unknown>;
+export type Procedure<Result = void> = ProcedureOf<keyof Steps, Result>;
 
-export function* step<Name extends keyof Steps>(
-  name: Name,
-  ...args: Parameters<Steps[Name]>
-): Procedure<ReturnType<Steps[Name]>> {
-  return (yield { name, args }) as ReturnType<Steps[Name]>;
-}
+export const step = stepsOf<Steps>();
 
 export function* isMarked(mark: Mark): Procedure<boolean> {
   return (yield* step("recall", mark)) !== undefined;
 }
 
-/** Repeats an attempt until its result is truthy or the time is up, and returns the last result. */
-export function* within<Result>(
-  limitMs: Millis,
-  attempt: () => Procedure<Result>,
-): Procedure<Result> {
-  const began = yield* step("now");
-  for (;;) {
-    const result = yield* attempt();
-    const elapsed = (yield* step("now")) - began;
-    if (result || elapsed >= limitMs) return result;
-    yield* step("pause", elapsed < 1_000 ? 20 : 200);
-  }
-}
+export { within } from "./step-procedure.ts";
