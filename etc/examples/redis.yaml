@@ -12,15 +12,6 @@ cluster: cache
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 
 resources:
-  db:
-    agent: ocf:paceline:redis
-    operations:
-      monitor: [ { interval: 1s, role: Promoted }, { interval: 2s, role: Unpromoted } ]
-  db-set: { clone: db, meta: { promotable: true, notify: true, failure-timeout: 60s } }
-  db-ip: { agent: vip, params: { ip: 10.77.0.100/24 } }
-
-constraints:
-  colocation: [ { resource: db-ip, with: "db-set:Promoted" } ]
-  order: [ { first: "db-set:promote", then: "db-ip:start" } ]
+  cache: { redis: { address: 10.77.0.100/24 } }
 
 properties: { fencing-enabled: false }   # remove this when you add fence devices (see fencing.yaml)

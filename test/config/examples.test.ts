@@ -28,6 +28,7 @@ function started({ nodes, checks }: Definition): ClusterStatus {
   const score = new Map([
     ["master-db", "100"],
     ["master-db-server", "100"],
+    ["master-cache-server", "100"],
     ["master-disk", "100"],
   ]);
   const members = nodes.map(({ name }, index) => {

@@ -75,7 +75,7 @@ export class ExampleLab {
       const healthy = report.resources.filter((row) => !row.failed && row.role !== "Stopped");
       const copies = healthy.filter(({ clone }) => clone !== null).flatMap((row) => row.nodes);
       if (!nodes.every(({ name }) => copies.includes(name))) return undefined;
-      const address = healthy.find(({ id }) => id === "db-ip");
+      const address = healthy.find(({ id }) => id.endsWith("-ip"));
       return nodes.find(({ name }) => address?.nodes.includes(name));
     });
   }

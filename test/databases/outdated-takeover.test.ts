@@ -7,7 +7,7 @@ import { asPair, boot, confirmOff, succeeds, untilStatus } from "../support/lab-
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ExampleLab } from "./example-lab.ts";
 import { DEBIAN_PROGRAMS, insert, keysOn, PostgresqlLab, TEST_MS } from "./postgresql-lab.ts";
-import { REDIS, replicating } from "./redis.ts";
+import { REDIS_LONG_FORM, replicating } from "./redis.ts";
 
 function startPair(lab: Lab): LabNode[] {
   const pair = lab.nodes.slice(0, 2);
@@ -78,7 +78,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
 
 describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: TEST_MS }, () => {
   test("promotes an outdated survivor only if an operator accepts the loss", async () => {
-    const cluster = new ExampleLab(REDIS);
+    const cluster = new ExampleLab(REDIS_LONG_FORM);
     onTestFinished(() => cluster.lab.close());
     await cluster.prepare();
     const pair = startPair(cluster.lab);

@@ -1,50 +1,27 @@
 import { execFileSync } from "node:child_process";
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { emptyDirectory } from "../../src/tools/lab/own-host.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { ExampleLab, onHost } from "./example-lab.ts";
-import { REDIS, replicating } from "./redis.ts";
+import { onHost } from "./example-lab.ts";
+import { cli, command, cutReplication, REDIS, REDIS_LONG_FORM, replicating } from "./redis.ts";
+import { RedisLab } from "./redis-lab.ts";
 
 const STOCK_AGENT = "/usr/lib/ocf/resource.d/heartbeat/redis";
 const INTERRUPTION_MS = 3_000;
 
-let cluster: ExampleLab;
-afterEach(() => cluster.lab.close());
+let cluster: RedisLab;
 
-async function prepare(settings: string): Promise<void> {
-  cluster = new ExampleLab(REDIS);
-  await cluster.prepare();
-  configure(settings);
+async function prepare(settings: string, example = REDIS): Promise<void> {
+  cluster = await RedisLab.prepare(settings, example);
 }
 
-function configure(settings: string): void {
-  for (const { host } of cluster.lab.nodes) {
-    appendFileSync(host!.pathOf("/etc/redis/redis.conf"), `${settings}\n`);
-  }
-}
-
-/** Returns the primary and its replicas. */
 async function begin(settings: string): Promise<[LabNode, LabNode, LabNode]> {
   await prepare(settings);
-  cluster.start();
-  const primary = await replicating(cluster);
-  await cluster.expectAllWrites();
-  const [first, second] = cluster.without(primary);
-  return [primary, first!, second!];
-}
-
-async function command(node: LabNode, line: string): Promise<void> {
-  const { code, stdout, stderr } = await node.paceline(...line.split(" "));
-  expect(code, stdout + stderr).toBe(0);
-}
-
-async function expectNoPrimary(node: LabNode, reason: string): Promise<void> {
-  await cluster.until(reason, async () => (await node.paceline("status")).stdout.includes(reason));
-  expect(await cluster.tryWrite()).toBe(0);
+  return await cluster.begin();
 }
 
 /** Gives a node keys of its own before the cluster first starts. */
@@ -63,14 +40,13 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
   ])("%s", (_, settings) => {
     test("promotes the replica that is ahead when the primary restarts empty", async () => {
       const [primary, behind, ahead] = await begin(settings);
-      const chain = "chain in { type filter hook input priority 0; iif eth0 tcp sport 6379 drop; }";
-      expect((await behind.exec("nft", `table ip cut { ${chain}; }`)).stderr).toBe("");
+      const heal = await cutReplication(behind);
       await cluster.write();
       emptyDirectory(primary.host!.pathOf("/var/lib/redis"));
       cluster.killServer(primary);
       await cluster.expectAllWrites([primary, ahead]);
       expect(await cluster.primary()).toBe(ahead);
-      await behind.exec("nft", "delete table ip cut");
+      await heal();
       await cluster.expectAllWrites();
     });
 
@@ -82,20 +58,31 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
       emptyDirectory(emptied.host!.pathOf("/var/lib/redis"));
       outdated.start();
       emptied.start();
-      await expectNoPrimary(outdated, `the newest data may be on ${primary.name}\n`);
+      await cluster.expectNoPrimary(outdated, `the newest data may be on ${primary.name}\n`);
       primary.start();
       await cluster.expectAllWrites();
     });
 
     test("starts without a replica after a clean stop of all nodes", async () => {
       const [primary, replica] = await begin(settings);
-      await command(primary, "resource stop db-set --wait");
+      await command(primary, "resource stop cache --wait");
       await Promise.all(cluster.lab.nodes.map((node) => node.stop()));
       primary.start();
       replica.start();
       await cluster.until("there is a DC", async () => (await primary.report())?.dc ?? false);
-      await command(primary, "resource start db-set");
+      await command(primary, "resource start cache");
       await cluster.expectAllWrites([primary, replica]);
+    });
+
+    test("keeps an emptied queue empty when all nodes lose power", async () => {
+      const [primary, outdated, other] = await begin(settings);
+      await outdated.stop();
+      await cluster.expectAllWrites([primary, other]);
+      expect(await cli(primary, "FLUSHALL\nWAIT 1 10000")).toBe("OK\n1");
+      await Promise.all([primary.crash(), other.crash()]);
+      cluster.start();
+      await replicating(cluster);
+      for (const node of cluster.lab.nodes) expect(await cli(node, "DBSIZE")).toBe("0");
     });
 
     test("adopts the only node that has data", async () => {
@@ -107,13 +94,21 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     });
   });
 
+  test("does not trust a primary whose append-only file is gone, although its note is left", async () => {
+    const [primary] = await begin("");
+    await Promise.all(cluster.lab.nodes.map((node) => node.crash()));
+    rmSync(primary.host!.pathOf("/var/lib/redis/appendonlydir"), { recursive: true });
+    cluster.start();
+    await cluster.expectAllWrites();
+  });
+
   test("switches over, restarts and drains under load without a failure", async () => {
     const [primary, , target] = await begin("");
     await cluster.whileWriting(async () => {
-      await command(primary, `resource switchover db ${target.name}`);
+      await command(primary, `resource switchover cache ${target.name}`);
       expect(await replicating(cluster)).toBe(target);
-      await command(primary, "resource restart db --rolling");
-      await command(primary, "drill db-set --yes");
+      await command(primary, "resource restart cache --rolling");
+      await command(primary, "drill cache --yes");
       const { name } = await replicating(cluster);
       await command(primary, `node drain ${name}`);
       await cluster.write();
@@ -134,7 +129,7 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
       await cluster.expectAllWrites();
     }
     for (const node of cluster.lab.nodes) {
-      expect(readFileSync(node.logFile, "utf8")).not.toMatch(/db (demoted|stopped) in/);
+      expect(readFileSync(node.logFile, "utf8")).not.toMatch(/cache-server (demoted|stopped) in/);
     }
   });
 
@@ -144,20 +139,11 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     const backup = `${primary.directory}/backup`;
     execFileSync("cp", ["-a", files(primary), backup]);
     await primary.exec("redis-cli", "FLUSHALL");
-    await command(primary, "resource stop db-set --wait");
+    await command(primary, "resource stop cache --wait");
     for (const node of cluster.lab.nodes) emptyDirectory(files(node));
     execFileSync("cp", ["-aT", backup, files(replica)]);
-    await command(primary, "resource start db-set");
+    await command(primary, "resource start cache");
     expect((await replicating(cluster)).name).toBe(replica.name);
-    await cluster.expectAllWrites();
-  });
-
-  test("recovers from a primary that hangs", async () => {
-    const [primary] = await begin("");
-    cluster.killServer(primary, "SIGSTOP");
-    await cluster.until("the hang is reported", async () =>
-      primary.logTail(Number.POSITIVE_INFINITY).includes("Redis runs, but does not answer"),
-    );
     await cluster.expectAllWrites();
   });
 
@@ -166,8 +152,8 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     for (const node of cluster.lab.nodes.slice(1)) await seed(node, node.name);
     cluster.start();
     const empty = cluster.lab.node("node1");
-    await expectNoPrimary(empty, "cannot be compared");
-    await command(empty, "resource choose-data db node3");
+    await cluster.expectNoPrimary(empty, "cannot be compared");
+    await command(empty, "resource choose-data cache node3");
     await replicating(cluster);
     expect((await empty.exec(...REDIS.listKeys)).stdout).toBe("node3\n");
   });
@@ -177,14 +163,14 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     const node = cluster.lab.node("node2");
     await seed(node, "old", "--appendonly", "no");
     cluster.start();
-    await expectNoPrimary(node, "Redis ignores the data in /var/lib/redis/dump.rdb");
-    await expectNoPrimary(node, "the newest data may be on node2\n");
+    await cluster.expectNoPrimary(node, "Redis ignores the data in /var/lib/redis/dump.rdb");
+    await cluster.expectNoPrimary(node, "the newest data may be on node2\n");
   });
 
   test("keeps the snapshots when all nodes restart with appendonly turned on", async () => {
     const [primary] = await begin("appendonly no");
     const restartWith = async (setting: string) => {
-      await command(primary, "resource stop db-set");
+      await command(primary, "resource stop cache");
       await cluster.until("all servers are stopped", async () => {
         const report = await primary.report();
         return (
@@ -192,16 +178,16 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
           report.resources.every(({ role }) => role === "Stopped")
         );
       });
-      configure(setting);
-      await command(primary, "resource cleanup db");
-      await command(primary, "resource start db-set");
+      cluster.configure(setting);
+      await command(primary, "resource cleanup cache");
+      await command(primary, "resource start cache");
     };
     await restartWith("appendonly yes");
-    await expectNoPrimary(primary, "Redis ignores the data in /var/lib/redis/dump.rdb");
+    await cluster.expectNoPrimary(primary, "Redis ignores the data in /var/lib/redis/dump.rdb");
     await restartWith("appendonly no");
     await replicating(cluster);
-    configure("appendonly yes");
-    await command(primary, "resource restart db --rolling");
+    cluster.configure("appendonly yes");
+    await command(primary, "resource restart cache --rolling");
     await cluster.expectAllWrites();
   });
 
@@ -209,8 +195,8 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
     const [primary, crashed, survivor] = await begin("");
     await Promise.all([primary.crash(), crashed.crash()]);
     crashed.start();
-    await expectNoPrimary(survivor, `the newest data may be on ${primary.name}\n`);
-    await command(survivor, `resource choose-data db ${survivor.name} --accept-loss`);
+    await cluster.expectNoPrimary(survivor, `the newest data may be on ${primary.name}\n`);
+    await command(survivor, `resource choose-data cache ${survivor.name} --accept-loss`);
     await cluster.expectAllWrites([crashed, survivor]);
     primary.start();
     await cluster.expectAllWrites();
@@ -218,7 +204,7 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
   });
 
   test.skipIf(lacks(STOCK_AGENT))("takes over the data of the stock agent", async () => {
-    await prepare("appendonly no");
+    await prepare("appendonly no", REDIS_LONG_FORM);
     const node = cluster.lab.node("node1");
     const text = readFileSync(node.configFile, "utf8");
     const earlier = text.replace(/ocf:paceline:redis\n.*\n.*/, "ocf:heartbeat:redis");

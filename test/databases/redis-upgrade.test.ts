@@ -4,7 +4,14 @@ import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_3, setup } from "../support/released-build.ts";
 import { ExampleLab } from "./example-lab.ts";
-import { command, driverPid, REDIS_LONG_FORM, replicating, serverPid } from "./redis.ts";
+import {
+  command,
+  cutReplication,
+  driverPid,
+  REDIS_LONG_FORM,
+  replicating,
+  serverPid,
+} from "./redis.ts";
 
 const TEST_MS = 400_000;
 
@@ -58,13 +65,11 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server", GIT_HISTORY))(
       await upgrade(upgraded);
       // The other replica must lag, because only the highest offset is elected.
       const failOver = async (lost: LabNode, behind: LabNode, ahead: LabNode) => {
-        const chain =
-          "chain in { type filter hook input priority 0; iif eth0 tcp sport 6379 drop; }";
-        expect((await behind.exec("nft", `table ip cut { ${chain}; }`)).stderr).toBe("");
+        const heal = await cutReplication(behind);
         await cluster.write();
         await lost.crash();
         expect((await cluster.primary([ahead, behind])).name).toBe(ahead.name);
-        await behind.exec("nft", "delete table ip cut");
+        await heal();
         await verify([ahead, behind]);
       };
       await failOver(primary, old, upgraded);

@@ -10,7 +10,7 @@ import type { DatabaseExample, ExampleLab } from "./example-lab.ts";
 export const REDIS: DatabaseExample = {
   file: "redis.yaml",
   directories: ["/etc/redis", "/var/lib/redis", "/var/log/redis"],
-  pidFile: (node) => `${node.agentRunDir}/redis-db/pid`,
+  pidFile: (node) => `${node.agentRunDir}/redis-cache-server/pid`,
   listKeys: ["redis-cli", "KEYS", "*"],
   async write(lab, keys) {
     const commands = `MSET ${keys.join(" 1 ")} 1\nWAIT 1 1000`;
@@ -51,4 +51,17 @@ export async function replicating(
     return replicas.length === nodes.length - 1;
   });
   return await cluster.primary(nodes);
+}
+
+/** Sends lines to a node's server on one connection, and returns the replies. */
+export async function cli(node: LabNode, lines: string, ...options: string[]): Promise<string> {
+  const script = 'printf "%s\\n" "$0" | timeout 20 redis-cli "$@" 2>&1';
+  return (await node.exec("sh", "-c", script, lines, ...options)).stdout.trim();
+}
+
+/** Keeps a replica from receiving, and returns the repair. */
+export async function cutReplication(node: LabNode): Promise<() => Promise<unknown>> {
+  const chain = "chain in { type filter hook input priority 0; iif eth0 tcp sport 6379 drop; }";
+  expect((await node.exec("nft", `table ip cut { ${chain}; }`)).stderr).toBe("");
+  return () => node.exec("nft", "delete table ip cut");
 }

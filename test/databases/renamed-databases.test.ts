@@ -11,7 +11,7 @@ import {
   succeed,
   TEST_MS,
 } from "./postgresql-lab.ts";
-import { REDIS, replicating } from "./redis.ts";
+import { REDIS_LONG_FORM, replicating } from "./redis.ts";
 
 const command = (node: LabNode, line: string) => succeed(node.paceline(...line.split(" ")));
 
@@ -60,7 +60,7 @@ test.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))(
   "Redis keeps its writes under other names",
   { timeout: TEST_MS },
   async () => {
-    const cluster = new ExampleLab(REDIS);
+    const cluster = new ExampleLab(REDIS_LONG_FORM);
     onTestFinished(() => cluster.lab.close());
     await cluster.prepare();
     cluster.start();

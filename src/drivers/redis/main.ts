@@ -8,6 +8,7 @@ import { DaemonLink, hostSteps } from "../common/host-steps.ts";
 import { commandSteps } from "./redis-commands.ts";
 import { fileSteps } from "./redis-data-files.ts";
 import { RedisHost } from "./redis-host.ts";
+import { listeningSteps } from "./redis-listening.ts";
 import { RedisObserver } from "./redis-observer.ts";
 import { RedisSession } from "./redis-session.ts";
 
@@ -23,6 +24,7 @@ async function handle(call: AgentCall<RedisAction>): Promise<ActionResult> {
   const steps = {
     ...hostSteps(daemon, host.files),
     ...commandSteps(server, remote),
+    ...listeningSteps(server, daemon),
     ...fileSteps(server),
   };
   try {

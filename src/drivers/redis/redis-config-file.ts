@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { readText } from "../common/runtime-files.ts";
 
-/** The arguments of the last line of each directive, by its name in lower case. */
+/** The arguments of the last line of each directive, by its name in lower case. That of a user is `user NAME`. */
 export type Directives = ReadonlyMap<string, readonly string[]>;
 
 const INCLUDE_DEPTH_MAX = 8;
@@ -19,7 +19,8 @@ export function readDirectives(file: string): Directives {
       // Relative paths begin at `dir`, because the server changes to it at once.
       const base = pathOf(directives.get("dir")) ?? "/";
       const pattern = pathOf(args) ?? "";
-      if (name !== "include") directives.set(name, args);
+      if (name === "user") directives.set(`user ${args[0]}`, args.slice(1));
+      else if (name !== "include") directives.set(name, args);
       else if (depth < INCLUDE_DEPTH_MAX) {
         for (const each of expand(pattern.startsWith("/") ? pattern : join(base, pattern)))
           scan(each, depth + 1);

@@ -7,16 +7,20 @@ import {
   readdirSync,
   readSync,
   renameSync,
+  rmSync,
+  statSync,
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
 import type { RedisFileSteps } from "../../replication/redis/redis-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
+import { syncPath } from "../common/data-owner.ts";
 import { succeeds } from "../common/driver-attempts.ts";
 import type { RedisObserver } from "./redis-observer.ts";
 
 /** Overwriting one sector is atomic, and works on a full disk. */
 const NOTE_BYTES = 512;
+const MANIFEST_BYTES = 4_096;
 /** The header of a snapshot can hold scripts and functions. */
 const SNAPSHOT_HEAD_BYTES = 16 * 2 ** 20;
 
@@ -25,6 +29,7 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
   const { owner, settings } = host;
   const directory = (): string => server.facts.setting("dir");
   const notePath = (resource: string): string => join(directory(), `paceline-${resource}.position`);
+  const divergencePath = (): string => join(directory(), "paceline.diverged");
   /** Returns undefined on any failure. */
   const attempt = <Result>(work: () => Result): Result | undefined => {
     try {
@@ -48,6 +53,25 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
     writeNote: (text) =>
       succeeds(() => owner.act(() => writeSector(notePath(settings.resource), text))),
     checksumOf: async (kind) => (await host.runAgent("checksum", directory(), kind)).stdout.trim(),
+    hasUsedAppendFile() {
+      const name = server.facts.setting("appendfilename") || "appendonly.aof";
+      const folder = join(directory(), server.facts.setting("appenddirname"));
+      const hasContent = (file: string): boolean =>
+        Boolean(attempt(() => statSync(join(folder, file)).size));
+      // Redis 6.2 has one file. Later releases number the files of each rewrite, and begin with an empty base.
+      if (!server.facts.setting("appenddirname")) return hasContent(name);
+      const manifest = headOf(join(folder, `${name}.manifest`), MANIFEST_BYTES);
+      return / seq (?!1 )/.test(manifest) || hasContent(`${name}.1.incr.aof`);
+    },
+    readDivergence: () => headOf(divergencePath(), NOTE_BYTES).trim(),
+    writeDivergence: (text) =>
+      succeeds(() =>
+        owner.act(() => {
+          if (text === "") rmSync(divergencePath());
+          else writeSector(divergencePath(), text);
+          syncPath(directory());
+        }),
+      ),
     findSnapshot() {
       const path = join(directory(), server.facts.setting("dbfilename"));
       // The opcodes SELECTDB and RESIZEDB precede the first key.

@@ -5,6 +5,7 @@ import type { AgentCall } from "../common/agent-calls.ts";
 import { DataOwner, type UnixAccount } from "../common/data-owner.ts";
 import { identify, RuntimeFiles, readText } from "../common/runtime-files.ts";
 import { type Directives, pathOf, readDirectives } from "./redis-config-file.ts";
+import type { Login } from "./redis-session.ts";
 
 /** The local installation during one call of the agent. */
 export class RedisHost {
@@ -48,6 +49,18 @@ export class RedisHost {
     const known = readText(this.files.path("password"), "latin1");
     const configured = this.configured.get("requirepass")?.[0] ?? "";
     return [...new Set([known ?? configured, configured])];
+  }
+
+  /** `user` is a replication user, for another node's server. */
+  logins(user?: string): Login[] {
+    const users = user === undefined ? ["default"] : ["default", user];
+    return users.flatMap((name) => this.passwords().map((password) => ({ user: name, password })));
+  }
+
+  /** The settings that a demotion has set to 0, with their values. */
+  closedPorts(): Readonly<Record<string, string>> {
+    const pairs = this.files.recall("ports")?.match(/\S+/g) ?? [];
+    return Object.fromEntries(pairs.map((each) => each.split("=")));
   }
 
   /** The agent's shell code needs it too. */

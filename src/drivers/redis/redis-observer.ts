@@ -1,10 +1,13 @@
 import { assert } from "../../core/assert.ts";
-import type { Millis } from "../../core/units.ts";
-import type { Observation } from "../../replication/redis/redis-steps.ts";
+import { processStat, readProc } from "../../io/process/proc-files.ts";
+import type { Observation, Unanswered } from "../../replication/redis/redis-steps.ts";
 import { succeeds } from "../common/driver-attempts.ts";
 import type { RedisHost } from "./redis-host.ts";
 import { OBSERVING, ServerFacts } from "./redis-observation.ts";
-import { type Command, type Login, type RedisSession, Refusal } from "./redis-session.ts";
+import { type Command, NoReply, type RedisSession, Refusal } from "./redis-session.ts";
+
+/** A tenth of the time that a reply may take, in clock ticks. An idle server needs far less. */
+const BUSY_TICKS = 30;
 
 /** The local server during one call of the agent. */
 export class RedisObserver {
@@ -23,21 +26,27 @@ export class RedisObserver {
     return this.#facts;
   }
 
-  get logins(): Login[] {
-    return this.host.passwords().map((password) => ({ user: "default", password }));
+  /** The same on all nodes. */
+  get port(): number {
+    return this.#facts?.server.port ?? Number(this.host.configured.get("port")?.[0] ?? 6379);
   }
 
-  async observe(timeoutMs?: Millis): Promise<Observation> {
-    if (this.host.pid() === undefined) return { state: "down" };
+  async observe(): Promise<Observation> {
+    const pid = this.host.pid();
+    if (pid === undefined) return { state: "down" };
+    const [ticks, wasOpen] = [cpuTicks(pid), this.#session.isOpen];
     try {
-      this.#facts = new ServerFacts(await this.#send(OBSERVING, timeoutMs));
+      this.#facts = new ServerFacts(await this.#send(OBSERVING), this.host);
       this.host.rememberPassword(this.#facts.setting("requirepass", "latin1"));
       return this.#facts.server;
     } catch (error) {
       if (this.host.pid() === undefined) return { state: "down" };
-      return error instanceof Refusal
-        ? { state: "refusing", reason: error.message }
-        : { state: "silent" };
+      if (error instanceof NoReply) return { state: activityOf(pid, cpuTicks(pid) - ticks) };
+      // The server or an operator has closed the session.
+      if (wasOpen && !this.#session.isOpen) return await this.observe();
+      if (!(error instanceof Refusal)) return { state: activityWithoutSession(pid, error) };
+      if (error.message.startsWith("BUSY ")) return { state: "busy" };
+      return { state: "refusing", reason: error.message };
     }
   }
 
@@ -46,7 +55,25 @@ export class RedisObserver {
     return succeeds(() => this.#send(commands));
   }
 
-  #send(commands: readonly Command[], timeoutMs?: Millis): Promise<unknown[]> {
-    return this.#session.send({ path: this.host.socket() }, this.logins, commands, timeoutMs);
+  #send(commands: readonly Command[]): Promise<unknown[]> {
+    return this.#session.send({ path: this.host.socket() }, this.host.logins(), commands);
   }
+}
+
+/** Fields 14 and 15 of proc_pid_stat(5), for the thread that runs the commands. */
+function cpuTicks(pid: number): number {
+  const stat = readProc(pid, `task/${pid}/stat`);
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+  return Number(fields[11]) + Number(fields[12]);
+}
+
+function activityOf(pid: number, ticks: number): Exclude<Unanswered["state"], "refusing"> {
+  const { state } = processStat(pid);
+  if (state === "T" || /freezer|refrigerator/.test(readProc(pid, "wchan"))) return "frozen";
+  return state === "R" || ticks >= BUSY_TICKS ? "busy" : "silent";
+}
+
+/** A connection fails at once if the socket is missing, or if its queue has filled while the server was busy. */
+function activityWithoutSession(pid: number, error: unknown): ReturnType<typeof activityOf> {
+  return (error as NodeJS.ErrnoException).code === "EAGAIN" ? activityOf(pid, 0) : "silent";
 }

@@ -16,7 +16,7 @@ export const REPLY_MS: Millis = 3_000;
 /** The server runs, but rejects a command or closes new connections. */
 export class Refusal extends Error {}
 
-class NoReply extends Error {}
+export class NoReply extends Error {}
 
 /** The client neither reconnects nor repeats a command, and sends none of its own. */
 const CLIENT_OPTIONS = {
@@ -83,9 +83,11 @@ export class RedisSession {
   }
 
   async #open(client: Redis, logins: readonly Login[]): Promise<void> {
-    client.on("error", () => undefined);
-    await client.connect();
     let failure: unknown;
+    client.on("error", (error) => {
+      failure ??= error;
+    });
+    await client.connect().catch((error: unknown) => Promise.reject(failure ?? error));
     for (const login of logins) {
       try {
         // A user without a password accepts any.
@@ -105,4 +107,8 @@ export class RedisSession {
 
 export function bytesOf(text: string): Buffer {
   return Buffer.from(text, "latin1");
+}
+
+export function setCommand(name: string, value: string | Buffer): Command {
+  return ["CONFIG", "SET", name, value];
 }

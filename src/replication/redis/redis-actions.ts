@@ -1,12 +1,14 @@
 /* The actions of the Redis agent. Each monitor takes the next step towards the record, so an interrupted call needs no cleanup. */
 
-import { reportAttribute } from "../../model/agents/agent-report.ts";
 import { OCF } from "../../model/agents/exit-code.ts";
 import type { ActionResult } from "../database-actions.ts";
+import { noteDivergence } from "./redis-divergence.ts";
 import type { RedisInstance } from "./redis-instance.ts";
+import { repairSettings } from "./redis-premises.ts";
 import { actAsPrimary } from "./redis-primary.ts";
 import { actAsReplica } from "./redis-replica.ts";
-import { demote, promote } from "./redis-roles.ts";
+import { demote, promote, revertPromotion } from "./redis-roles.ts";
+import { needsRestart, reportSilence } from "./redis-silence.ts";
 import { startServer } from "./redis-start.ts";
 import { isMarked, type RedisProcedure, step } from "./redis-steps.ts";
 
@@ -37,30 +39,41 @@ export function* runRedisAction(
 }
 
 function* reconcile(db: RedisInstance): RedisProcedure<ActionResult> {
-  if (db.server.upstream !== undefined) {
-    yield* actAsReplica(db);
-    return SUCCESS;
+  yield* repairSettings(db);
+  if (db.server.upstream === undefined) {
+    if (yield* actAsPrimary(db)) return { code: OCF.runningPromoted };
+    // A restart would hide a promotion by hand from the peers for a while, and they could elect another copy.
+    if ((yield* isMarked("promoted")) || !(yield* revertPromotion(db))) {
+      yield* noteDivergence(db);
+      yield* db.withdraw();
+      const reason =
+        "Redis acts as a primary, but the cluster did not promote it or has replaced it";
+      return { code: OCF.failedPromoted, reason };
+    }
   }
-  if (yield* actAsPrimary(db)) return { code: OCF.runningPromoted };
-  const reason = "Redis acts as a primary, but the cluster did not promote it or has replaced it";
-  return { code: OCF.failedPromoted, reason };
+  yield* actAsReplica(db);
+  return SUCCESS;
 }
 
 function* monitor(db: RedisInstance): RedisProcedure<ActionResult> {
-  const { resource, configFile, timeoutMs } = db.settings;
-  if (yield* db.observe(timeoutMs / 2 + 1_000)) return yield* reconcile(db);
+  yield* db.observe();
   const { observation } = db;
-  const isPromoted = yield* isMarked("promoted");
-  if (observation.state === "refusing") {
-    // A restart would not help a server that is merely overloaded.
-    yield* step("publish", {
-      [reportAttribute("problem", resource)]:
-        `Redis refuses the agent, which can delay a failover: ${observation.reason} | check its clients, and maxclients and requirepass in ${configFile}`,
-    });
-    return isPromoted ? { code: OCF.runningPromoted } : SUCCESS;
+  if (observation.state === "up") {
+    yield* step("forget", "silent", "failed");
+    return yield* reconcile(db);
   }
-  yield* db.withdraw();
-  if (observation.state === "down") return { code: OCF.notRunning };
-  const code = isPromoted ? OCF.failedPromoted : OCF.genericError;
-  return { code, reason: "Redis runs, but does not answer" };
+  if (observation.state === "down") {
+    yield* db.withdraw();
+    return { code: OCF.notRunning };
+  }
+  yield* db.load();
+  const isPromoted = yield* isMarked("promoted");
+  if (yield* needsRestart(db, observation)) {
+    // Nothing is published: a lower score would make the DC cancel this monitor and ignore its result.
+    yield* step("remember", "failed");
+    const code = isPromoted ? OCF.failedPromoted : OCF.genericError;
+    return { code, reason: "Redis runs, but does not answer" };
+  }
+  yield* reportSilence(db, observation);
+  return isPromoted ? { code: OCF.runningPromoted } : SUCCESS;
 }

@@ -1,6 +1,13 @@
-/* The choice of a primary from the record and the votes: rules 4 to 6 of redis-record.ts. */
-import { latestHistory } from "./redis-record.ts";
-import { livePrimary, type RedisGroup, type RedisVote, reportOf, voteOf } from "./redis-reports.ts";
+/* The choice of a primary from the record and the votes: rules 4 to 7 of redis-record.ts. */
+import { latestHistory, recordedRun } from "./redis-record.ts";
+import {
+  isDiverged,
+  livePrimary,
+  type RedisGroup,
+  type RedisVote,
+  reportOf,
+  voteOf,
+} from "./redis-reports.ts";
 
 export interface ElectionResult {
   /** The nodes that may be promoted. */
@@ -24,7 +31,14 @@ export function elect(group: RedisGroup, wasReplicated: boolean): ElectionResult
     const obstacle = `no node is promoted, because after a forced takeover or recovery the newest data may be elsewhere | bring the missing node back, or accept the loss: ${chooseCommand(group)} --accept-loss`;
     return { elected: [], obstacle, choice: "loss" };
   }
-  if (livePrimary(group) !== undefined) return { elected: [] };
+  const { record, self } = group;
+  const diverged = ballotsOf(group).filter((each) => isDiverged(each, record.histories));
+  if (livePrimary(group) !== undefined)
+    return diverged.some(({ node }) => node === self)
+      ? keepDiverged(group, [self])
+      : { elected: [] };
+  const recorded = diverged.filter(({ node }) => recordedRun(record, node) !== undefined);
+  if (recorded.length > 0) return electDiverged(group, recorded);
   const elected = electByOffset(group) ?? electLastPrimary(group);
   return elected === undefined ? electNewest(group, wasReplicated) : { elected };
 }
@@ -38,6 +52,29 @@ function ballotsOf(group: RedisGroup): Ballot[] {
     const vote = voteOf(group, name);
     return vote === undefined ? [] : { ...vote, node: name };
   });
+}
+
+/** Rule 7. Up to the point where they left the latest history, diverged copies vote like any other. */
+function electDiverged(group: RedisGroup, diverged: readonly Ballot[]): ElectionResult {
+  const history = latestHistory(group.record);
+  const peers = group.peers.map((peer) => {
+    const ballot = diverged.find(({ node, offset }) => node === peer.name && offset !== undefined);
+    return ballot ? { ...peer, report: { ...ballot, standing: "intact", history } as const } : peer;
+  });
+  const elected = (electByOffset({ ...group, peers }) ?? []).filter((name) =>
+    diverged.some(({ node, standing }) => node === name && standing === "promoted"),
+  );
+  return elected.length > 0
+    ? { elected }
+    : keepDiverged(
+        group,
+        diverged.map(({ node }) => node),
+      );
+}
+
+function keepDiverged(group: RedisGroup, nodes: readonly string[]): ElectionResult {
+  const obstacle = `Redis on ${nodes.join(", ")} was promoted or redirected by hand, and has writes that the other copies lack | name the copy that replaces the others: ${chooseCommand(group)} --accept-loss`;
+  return { elected: [], obstacle, choice: "loss" };
 }
 
 /** Rule 4. */
@@ -83,8 +120,14 @@ function electNewest(group: RedisGroup, wasReplicated: boolean): ElectionResult 
   const origins = new Set(
     holders.map(({ node, history, offset }) => (offset === undefined ? node : (history ?? node))),
   );
-  if (origins.size > 1 && ageOf(group, newest[0]!) === FOREIGN)
+  const [winner] = newest;
+  if (winner === undefined) return { elected: [] };
+  if (origins.size > 1 && ageOf(group, winner) === FOREIGN)
     return leaveToOperator(group, holders, wasReplicated);
+  // A snapshot from before the first write is empty too, and must not replace data of unknown origin.
+  const isDoubtful = winner.keys === 0 && winner.standing !== "intact";
+  if (isDoubtful && holders.some((each) => ageOf(group, each) === FOREIGN))
+    return leaveToOperator(group, [winner, ...holders], wasReplicated);
   return { elected: newest.map(({ node }) => node) };
 }
 
@@ -108,11 +151,9 @@ function leaveToOperator(
 }
 
 /** Higher for later histories, and 0 for a copy without data. */
-function ageOf({ record }: RedisGroup, { history = "", keys, standing }: Ballot): number {
+function ageOf({ record }: RedisGroup, { history = "", keys }: Ballot): number {
   const index = record.histories.indexOf(history);
-  // A snapshot from before the first write is empty too.
-  if (index >= 0 && (keys > 0 || standing === "intact"))
-    return FOREIGN + record.histories.length - index;
+  if (index >= 0) return FOREIGN + record.histories.length - index;
   return keys > 0 ? FOREIGN : 0;
 }
 

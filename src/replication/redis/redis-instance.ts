@@ -1,5 +1,4 @@
 import { assert } from "../../core/assert.ts";
-import type { Millis } from "../../core/units.ts";
 import { reportAttribute } from "../../model/agents/agent-report.ts";
 import { formatRedisRecord, parseRedisRecord, type RedisRecord } from "./redis-record.ts";
 import {
@@ -30,6 +29,7 @@ export interface Publication {
   readonly report?: RedisReport;
   readonly replication: string;
   readonly problem?: string | undefined;
+  readonly warning?: string | undefined;
   /** For `resource choose-data`. */
   readonly offer?: string | undefined;
 }
@@ -71,8 +71,8 @@ export class RedisInstance {
   }
 
   /** Returns whether the server answers. */
-  *observe(timeoutMs?: Millis): RedisProcedure<boolean> {
-    this.observation = yield* step("observe", timeoutMs);
+  *observe(): RedisProcedure<boolean> {
+    this.observation = yield* step("observe");
     if (this.observation.state === "up") this.#server = this.observation;
     return this.observation.state === "up";
   }
@@ -97,12 +97,13 @@ export class RedisInstance {
 
   /** Records this server as the primary, and its offset as the floor (rule 2). `isChoice` also changes an outdated record. */
   *change(
-    fields: Pick<RedisRecord, "histories" | "members">,
+    { histories, members }: Pick<RedisRecord, "histories" | "members">,
     isChoice = false,
   ): RedisProcedure<boolean> {
     const primary = { node: this.settings.self, run: this.server.run };
     const record = {
-      ...fields,
+      histories,
+      members,
       serial: this.record.serial + 1,
       floor: this.server.offset,
       primary,
@@ -135,12 +136,23 @@ export class RedisInstance {
     yield* step("publish", { [`paceline-chosen-${this.settings.resource}`]: "done" });
   }
 
-  *publish({ score, report, replication, problem = "", offer = "" }: Publication): RedisProcedure {
+  *publish(publication: Publication): RedisProcedure {
+    const { score, report, replication, problem = "", warning = "", offer = "" } = publication;
     const { resource } = this.settings;
     yield* step("publish", {
       [`master-${resource}`]: score,
       [this.#name]: report === undefined ? "" : formatRedisReport(report),
       [`paceline-choice-${resource}`]: offer,
+      [reportAttribute("replication", resource)]: replication,
+      [reportAttribute("problem", resource)]: problem,
+      [reportAttribute("warning", resource)]: warning,
+    });
+  }
+
+  /** Leaves the score and the report as they are. */
+  *publishState(replication: string, problem: string): RedisProcedure {
+    const { resource } = this.settings;
+    yield* step("publish", {
       [reportAttribute("replication", resource)]: replication,
       [reportAttribute("problem", resource)]: problem,
     });

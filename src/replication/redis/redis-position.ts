@@ -4,8 +4,9 @@
  * but proves nothing. agents/lib/bash/redis-note completes the note at a clean stop.
  */
 import { BLANK, unlessBlank } from "../database-record.ts";
+import { findDivergence } from "./redis-divergence.ts";
 import type { RedisInstance } from "./redis-instance.ts";
-import { type HistoryId, type RunId, recordedRun } from "./redis-record.ts";
+import { type HistoryId, latestHistory, type RunId, recordedRun } from "./redis-record.ts";
 import type { CopyPosition } from "./redis-reports.ts";
 import { isMarked, type Persistence, type RedisProcedure, step } from "./redis-steps.ts";
 
@@ -70,9 +71,28 @@ function modeOf(files: Persistence): string {
 /** Notes that the files belong to the history that the server now writes or follows. */
 export function* noteHistory(db: RedisInstance): RedisProcedure {
   const { run, history, files } = db.server;
-  if (!hasCurrentFiles(files)) return;
-  const text = formatNote({ runs: [run], history, files: modeOf(files) });
-  if (formatNote(yield* readNote(db)) !== text) yield* step("writeNote", text);
+  const note = yield* readNote(db);
+  let next: PositionNote = { runs: [run], history, files: modeOf(files) };
+  // The files may be of an earlier history, but the note must not promise more than the settings do.
+  if (!hasCurrentFiles(files)) {
+    if (files.syncsAlways || note.files !== "synced") return;
+    next = { ...note, files: "unsynced" };
+  }
+  if (formatNote(note) !== formatNote(next)) yield* step("writeNote", formatNote(next));
+}
+
+/** Whether the server has loaded an append-only file that was in use. An emptied data set is still a data set. */
+export function* hasAppendFile({ server }: RedisInstance): RedisProcedure<boolean> {
+  return server.files.isAppendOnly && (server.keys > 0 || (yield* step("hasUsedAppendFile")));
+}
+
+/** After a start without the noted files, the note must not vouch for the new ones. */
+export function* disownLostFiles(db: RedisInstance): RedisProcedure {
+  const { run, files, isLoading } = db.server;
+  if (!files.isAppendOnly || isLoading || (yield* hasAppendFile(db))) return;
+  const note = yield* readNote(db);
+  if (note.history === undefined || (yield* continuedRuns(db, note))) return;
+  yield* step("writeNote", formatNote({ runs: [run], files: note.files }));
 }
 
 /** Keeps the position through a promotion that fails, because that changes the replication ID. */
@@ -97,6 +117,15 @@ function* continuedRuns(
 
 /** For a detached server. */
 export function* findPosition(db: RedisInstance): RedisProcedure<OwnPosition> {
+  const own = yield* findRecordedPosition(db);
+  const divergence = yield* findDivergence(db);
+  if (divergence === undefined) return own;
+  const { standing, history, fork } = divergence;
+  const isComplete = own.standing === "intact" && fork?.history === latestHistory(db.record);
+  return { runs: own.runs, standing, history, offset: isComplete ? fork.offset : undefined };
+}
+
+function* findRecordedPosition(db: RedisInstance): RedisProcedure<OwnPosition> {
   const { server } = db;
   const note = yield* readNote(db);
   const continued = yield* continuedRuns(db, note);
@@ -108,24 +137,29 @@ export function* findPosition(db: RedisInstance): RedisProcedure<OwnPosition> {
   const position = { history, offset, runs };
   const recorded = recordedRun(db.record, db.settings.self);
   if (recorded === undefined) return { ...position, standing: "outside" };
-  if (recorded === server.run || (runs.includes(recorded) && offset !== undefined))
+  // A stop notes only the current replication ID. If that is unknown, the copy cannot show what it has confirmed.
+  const isLocated = offset !== undefined && db.record.histories.includes(history ?? "");
+  if (recorded === server.run || (runs.includes(recorded) && isLocated))
     return { ...position, standing: "intact" };
   if (!note.runs.includes(recorded)) return { ...position, standing: "outside" };
-  if (note.files === "synced" && server.files.isAppendOnly && server.keys > 0)
+  if (note.files === "synced" && (yield* hasAppendFile(db)))
     return { ...position, standing: "synced", runs: [server.run, recorded] };
   return { ...position, standing: "crashed" };
 }
 
 function* locate(
-  { server, record }: RedisInstance,
+  db: RedisInstance,
   note: PositionNote,
   isContinued: boolean,
 ): RedisProcedure<Pick<CopyPosition, "history" | "offset">> {
+  const { server, record } = db;
   const { isAppendOnly } = server.files;
   if (record.histories.includes(server.history)) return server;
   // A promotion changed the replication ID, but nothing was confirmed under it.
   if (yield* isMarked("unrecorded")) return note;
+  if (server.fork !== undefined && record.histories.includes(server.fork.history))
+    return server.fork;
   if (server.hasBacklog || (!isAppendOnly && server.offset > 0)) return server;
   if (isContinued) return note;
-  return isAppendOnly && server.keys > 0 ? { history: note.history } : {};
+  return (yield* hasAppendFile(db)) ? { history: note.history } : {};
 }

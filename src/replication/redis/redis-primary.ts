@@ -1,82 +1,63 @@
-/* The next step of a running primary, and the changes of its members (rules 1 and 2). */
+/* The next step of a running primary. */
+import type { Millis } from "../../core/units.ts";
 import { REDIS_SCORE, type RedisInstance } from "./redis-instance.ts";
+import { admitReplicas, connectionOf } from "./redis-members.ts";
 import { noteHistory } from "./redis-position.ts";
-import { diskProblem } from "./redis-premises.ts";
-import {
-  type HistoryId,
-  latestHistory,
-  type RecordedServer,
-  replicationUser,
-} from "./redis-record.ts";
-import { voteOf } from "./redis-reports.ts";
-import { isMarked, type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
+import { reviewServer } from "./redis-premises.ts";
+import { latestHistory } from "./redis-record.ts";
+import { afterChoice, isDiverged } from "./redis-reports.ts";
+import { type RedisProcedure, step } from "./redis-steps.ts";
+
+/** Replicas need a moment to connect after a promotion. */
+const UNREPLICATED_MS: Millis = 2_000;
+
+export function isRecordedPrimary({ record, server, group }: RedisInstance): boolean {
+  const isNamed = record.primary.run === server.run && latestHistory(record) === server.history;
+  return isNamed && !group.isOutdated;
+}
 
 /** Returns false if the cluster has not promoted this server, or has replaced it. */
 export function* actAsPrimary(db: RedisInstance): RedisProcedure<boolean> {
+  let offer: string | undefined;
   if (yield* db.load()) {
-    const { record, server } = db;
-    const isRecorded =
-      record.primary.run === server.run && latestHistory(record) === server.history;
-    if (isRecorded && !db.group.isOutdated) {
+    if (isRecordedPrimary(db)) {
       yield* noteHistory(db);
-      yield* admitReplicas(db, record.histories);
-    } else if (yield* db.confirm()) {
-      yield* db.withdraw();
-      return false;
-    }
+      yield* admitReplicas(db, db.record.histories);
+      offer = yield* offerToDiscard(db);
+    } else if (yield* db.confirm()) return false;
   }
-  yield* publishPrimary(db);
-  return true;
-}
-
-export function* publishPrimary(db: RedisInstance): RedisProcedure {
+  const { problem, warning, blocksWrites } = yield* reviewServer(db);
+  const commits = blocksWrites ? "blocked" : db.server.minReplicas && "confirmed";
+  const facts = [commits && `commits=${commits}`, (yield* isAhead(db)) && "ahead=yes"];
   yield* db.publish({
     score: REDIS_SCORE.primary,
     report: { run: db.server.run, phase: "primary" },
-    replication: "state=primary",
-    problem: diskProblem(db),
+    replication: ["state=primary", ...facts.filter(Boolean)].join(" "),
+    problem,
+    warning,
+    offer,
   });
+  return true;
 }
 
-/** The servers that may replicate. A connected member stays while its daemon restarts. */
-function chooseMembers({ group, server, record }: RedisInstance): RecordedServer[] {
-  const isConnected = ({ run }: RecordedServer): boolean =>
-    server.downstreams.some(
-      ({ user, silentSeconds }) =>
-        user === replicationUser(server.history, run) && silentSeconds <= SILENT_SECONDS,
-    );
-  return group.peers.flatMap(({ name, report }) => {
-    if (name === group.self) return [];
-    if (report !== undefined) return { node: name, run: report.run };
-    return record.members.filter((each) => each.node === name && isConnected(each));
-  });
+/** Whether a planned move would lose the latest writes. */
+function* isAhead(db: RedisInstance): RedisProcedure<boolean> {
+  const isReceived =
+    db.server.acknowledged.length > 0 && db.record.members.some((each) => connectionOf(db, each));
+  if (!isReceived && db.group.peers.length > 1)
+    return yield* step("hasLasted", "unreplicated", UNREPLICATED_MS);
+  yield* step("forget", "unreplicated");
+  return false;
 }
 
-/** Revokes access, records the members, and then grants access. */
-export function* admitReplicas(
-  db: RedisInstance,
-  histories: readonly HistoryId[],
-): RedisProcedure<boolean> {
-  const members = chooseMembers(db);
-  const users = members.map(({ run }) => replicationUser(db.server.history, run));
-  const isSettled =
-    JSON.stringify(members) === JSON.stringify(db.record.members) &&
-    users.every((user) => db.server.users.includes(user)) &&
-    !db.group.peers.some(({ name }) => voteOf(db.group, name)) &&
-    !(yield* isMarked("unrecorded"));
-  if (isSettled) return true;
-  // The floor is the offset after the last moment at which the others could confirm.
-  if (!(yield* revokeOthers(db, users))) return false;
-  if (!(yield* db.change({ histories, members }))) return false;
-  yield* step("forget", "unrecorded");
-  return yield* step("grant", users);
-}
-
-/** Deletes the other replication users, and then observes the server. */
-export function* revokeOthers(
-  db: RedisInstance,
-  kept: readonly string[] = [],
-): RedisProcedure<boolean> {
-  const others = db.server.users.filter((user) => !kept.includes(user));
-  return (others.length === 0 || (yield* step("revoke", others))) && (yield* db.observe());
+/** Rule 7: the operator gives up the diverged copies by choosing this one. */
+function* offerToDiscard(db: RedisInstance): RedisProcedure<string | undefined> {
+  const { histories, members } = db.record;
+  const diverged = db.group.peers.filter(({ report }) => isDiverged(report, histories));
+  if (diverged.length === 0) return undefined;
+  const offer = `loss ${diverged.map(({ report }) => report?.run).join()} ${db.server.run}`;
+  const fields = { histories: afterChoice(db.group, histories), members };
+  if (!(yield* db.isChosen(offer)) || !(yield* db.change(fields))) return offer;
+  yield* db.acknowledgeChoice();
+  return undefined;
 }

@@ -14,6 +14,8 @@
  *    latest history then has every confirmed write, provided it reaches the floor.
  * 5. Otherwise, a last primary that synced every write to disk has them all.
  * 6. Otherwise there is no proof. The newest copy wins, but only once every node has reported.
+ * 7. A copy with writes from outside the record, as after a promotion by hand, is not overwritten until the record
+ *    names their history. It is promoted if it provably has all confirmed writes. Otherwise the operator chooses.
  *
  * A crash between two steps leaves at worst a member without access, or an unrecorded primary without replicas.
  */

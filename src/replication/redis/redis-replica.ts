@@ -1,11 +1,13 @@
 /* The next step of a replica: it follows the primary, or votes (rule 3). */
+import { findDivergence, noteDivergence } from "./redis-divergence.ts";
 import { type ElectionResult, elect } from "./redis-election.ts";
 import { REDIS_SCORE, type RedisInstance } from "./redis-instance.ts";
+import { revokeOthers } from "./redis-members.ts";
 import { findPosition, noteHistory, type OwnPosition, wasReplicated } from "./redis-position.ts";
-import { diskProblem } from "./redis-premises.ts";
-import { HISTORIES_MAX, latestHistory, replicationUser } from "./redis-record.ts";
-import { livePrimary, type RedisPeer, type RedisVote } from "./redis-reports.ts";
-import { type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
+import { reviewServer } from "./redis-premises.ts";
+import { latestHistory, replicationUser } from "./redis-record.ts";
+import { afterChoice, livePrimary, type RedisPeer, type RedisVote } from "./redis-reports.ts";
+import { isMarked, type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
 
 export interface Candidacy extends ElectionResult {
   readonly position: OwnPosition;
@@ -16,9 +18,17 @@ export function* actAsReplica(db: RedisInstance): RedisProcedure {
     const report = { run: db.server.run, phase: "loading" } as const;
     yield* db.publish({ score: REDIS_SCORE.never, report, replication: "state=catching-up" });
   } else if (yield* loadAsReplica(db)) {
+    // An operator has demoted it.
+    if (yield* isMarked("promoted")) {
+      if (!(yield* step("stepDown")) || !(yield* db.observe())) return;
+      yield* step("forget", "promoted");
+    }
+    // CONFIG REWRITE and ACL SAVE keep the users of a former primary.
+    if (db.server.users.length > 0 && !(yield* revokeOthers(db))) return;
+    yield* step("sizeBacklog", "usual");
     const primary = livePrimary(db.group);
-    if (primary !== undefined && promisedSerial(db) !== db.record.serial)
-      yield* follow(db, primary);
+    const mustStay = promisedSerial(db) === db.record.serial || (yield* findDivergence(db));
+    if (primary !== undefined && !mustStay) yield* follow(db, primary);
     else yield* vote(db);
   }
 }
@@ -29,28 +39,35 @@ function promisedSerial(db: RedisInstance): number | undefined {
   return db.isDetached && serial !== undefined ? Number(serial) : undefined;
 }
 
-/** Reads the record, unless it is older than one that this server has already seen. */
+/** Reads the record, unless it is older than one that this server has already seen. Notes a divergence from it. */
 export function* loadAsReplica(db: RedisInstance): RedisProcedure<boolean> {
   if (!(yield* db.load())) return false;
-  return db.record.serial >= (promisedSerial(db) ?? 0) || (yield* db.confirm());
+  const isCurrent = db.record.serial >= (promisedSerial(db) ?? 0) || (yield* db.confirm());
+  return isCurrent && (yield* noteDivergence(db));
 }
 
 function* follow(db: RedisInstance, { name, address }: RedisPeer): RedisProcedure {
   const { server, record } = db;
   const { upstream } = server;
   const user = replicationUser(latestHistory(record), server.run);
-  let [state, lag, problem] = ["waiting", "", diskProblem(db)];
-  if (upstream?.user !== user || upstream.host !== address) {
+  const review = yield* reviewServer(db);
+  let [state, lag, problem] = ["waiting", "", review.problem];
+  if (yield* isMarked("writable")) {
+    // Only a new copy undoes writes of its own.
+    if (yield* step("leaveHistory")) yield* step("forget", "writable");
+  } else if (upstream?.user !== user || upstream.host !== address) {
+    // A daemon that has restarted can show an earlier record, whose primary this server has voted out.
+    if (!(yield* db.confirm())) return;
     yield* step("forget", "unrecorded");
     yield* step("attach", address, user);
   } else if (upstream.state === "copying") state = "copying";
   else if (upstream.state === "up" && upstream.silentSeconds <= SILENT_SECONDS) {
     yield* noteHistory(db);
-    const offset = yield* step("offsetOn", address);
+    const offset = yield* step("offsetOn", address, user);
     if (offset !== undefined) lag = ` lag-bytes=${Math.max(0, offset - server.offset)}`;
     const isCurrent = server.history === latestHistory(record) && server.offset >= record.floor;
     state = isCurrent ? "following" : "catching-up";
-  } else if ((yield* step("offsetOn", address)) === undefined) {
+  } else if (!(yield* step("findPassword", address, user))) {
     state = "disconnected";
     problem = `Redis on ${name} does not answer at ${address}, port ${server.port} | check bind, protected-mode and requirepass in ${db.settings.configFile}, and the firewall`;
   }
@@ -59,6 +76,7 @@ function* follow(db: RedisInstance, { name, address }: RedisPeer): RedisProcedur
     report: { run: server.run, phase: "attached" },
     replication: `state=${state} takeover=${state === "following" ? "yes" : "no"}${lag}`,
     problem,
+    warning: review.warning,
   });
 }
 
@@ -93,6 +111,6 @@ export function* vote(db: RedisInstance): RedisProcedure<Candidacy | undefined> 
 
 /** Records this copy as the last primary, so that it wins the next election. */
 function* acceptChoice(db: RedisInstance): RedisProcedure {
-  const histories = [db.server.history, ...db.record.histories].slice(0, HISTORIES_MAX);
+  const histories = afterChoice(db.group, [db.server.history, ...db.record.histories]);
   if (yield* db.change({ histories, members: [] }, true)) yield* db.acknowledgeChoice();
 }

@@ -1,13 +1,15 @@
 /* The reports through which the nodes of one Redis resource know each other. Their format is that of release 0.3. */
 import { BLANK, unlessBlank } from "../database-record.ts";
-import type { HistoryId, RedisRecord, RunId } from "./redis-record.ts";
+import { HISTORIES_MAX, type HistoryId, type RedisRecord, type RunId } from "./redis-record.ts";
 
 /**
  * How a copy relates to the record.
  * `intact`: the record names it, and it has lost nothing. `synced`: the record names it; it crashed, but had synced
  * every write. `crashed`: the record names it, but it may have lost writes. `outside`: any other copy.
+ * `promoted` and `redirected` copies have diverged (rule 7). Their history is the new one, and their offset is where
+ * they left the latest recorded history. Release 0.3 treats them as `outside`.
  */
-export type Standing = "intact" | "synced" | "crashed" | "outside";
+export type Standing = "intact" | "synced" | "crashed" | "outside" | "promoted" | "redirected";
 
 export interface CopyPosition {
   readonly standing: Standing;
@@ -23,7 +25,7 @@ export interface RedisVote extends CopyPosition {
   readonly keys: number;
 }
 
-/** The others are written `RUN PHASE`. */
+/** The others are written `RUN PHASE`. `loading` stands for any server that cannot vote now. */
 export type RedisReport =
   | RedisVote
   | { readonly run: RunId; readonly phase: "primary" | "attached" | "loading" };
@@ -86,4 +88,22 @@ export function livePrimary({ record, peers, self }: RedisGroup): RedisPeer | un
     ({ name, report }) =>
       name === node && name !== self && report?.phase === "primary" && report.run === run,
   );
+}
+
+/** Whether a copy has writes of a history that is not among these (rule 7). */
+export function isDiverged(
+  report: RedisReport | undefined,
+  histories: readonly HistoryId[],
+): boolean {
+  if (report?.phase !== "detached" || histories.includes(report.history ?? "")) return false;
+  return report.standing === "promoted" || report.standing === "redirected";
+}
+
+/** Adds the histories of the diverged copies as the oldest, so that those copies are overwritten. */
+export function afterChoice({ peers }: RedisGroup, histories: readonly HistoryId[]): HistoryId[] {
+  const diverged = peers.flatMap(({ report }) =>
+    report?.phase === "detached" && isDiverged(report, histories) ? (report.history ?? []) : [],
+  );
+  const discarded = [...new Set(diverged)].slice(0, HISTORIES_MAX - 1);
+  return [...histories.slice(0, HISTORIES_MAX - discarded.length), ...discarded];
 }

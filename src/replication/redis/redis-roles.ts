@@ -1,12 +1,15 @@
 /* Promotion and demotion. */
 import type { Millis } from "../../core/units.ts";
 import { within } from "../step-procedure.ts";
-import type { RedisInstance } from "./redis-instance.ts";
+import { noteDivergence } from "./redis-divergence.ts";
+import { REDIS_SCORE, type RedisInstance } from "./redis-instance.ts";
+import { admitReplicas, revokeOthers } from "./redis-members.ts";
 import { noteHistory, notePosition, type OwnPosition } from "./redis-position.ts";
-import { admitReplicas, publishPrimary, revokeOthers } from "./redis-primary.ts";
+import { isRecordedPrimary } from "./redis-primary.ts";
 import { HISTORIES_MAX } from "./redis-record.ts";
 import { actAsReplica, type Candidacy, loadAsReplica, vote } from "./redis-replica.ts";
-import { type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
+import { isDiverged, reportOf } from "./redis-reports.ts";
+import { isMarked, type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
 
 const ELECTION_MS: Millis = 10_000;
 
@@ -15,14 +18,20 @@ export function* promote(db: RedisInstance): RedisProcedure<string | undefined> 
   let candidacy: Candidacy | undefined;
   const isElected = (): boolean => candidacy?.elected.includes(db.settings.self) === true;
   yield* within(ELECTION_MS, function* () {
-    if (!(yield* db.observe()) || db.server.upstream === undefined) return true;
+    if (!(yield* db.observe())) return true;
+    if (
+      db.server.upstream === undefined &&
+      ((yield* isMarked("promoted")) || !(yield* revertPromotion(db)))
+    )
+      return true;
     candidacy = (yield* loadAsReplica(db)) ? yield* vote(db) : undefined;
     return isElected();
   });
   const { observation } = db;
   if (observation.state !== "up")
     return `Redis does not answer${"reason" in observation ? `: ${observation.reason}` : ""}`;
-  if (observation.upstream === undefined) return undefined;
+  if (observation.upstream === undefined)
+    return (yield* isMarked("promoted")) ? undefined : "Redis was promoted by hand";
   if (candidacy === undefined || !isElected()) {
     const obstacle = candidacy?.obstacle?.split(" | ")[0];
     return `this copy may lack confirmed writes${obstacle ? `: ${obstacle}` : ""}`;
@@ -39,12 +48,18 @@ function* becomePrimary(db: RedisInstance, position: OwnPosition): RedisProcedur
     return !db.server.files.isRewriting || !(yield* db.observe());
   });
   yield* notePosition(db, position);
-  if (!(yield* revokeOthers(db))) return false;
+  if (!(yield* revokeOthers(db)) || !(yield* step("openPorts"))) return false;
+  yield* step("forget", "writable", "excused", "unreplicated");
   yield* step("remember", "promoted");
   yield* step("remember", "unrecorded");
   if (!(yield* step("promote")) || !(yield* db.observe())) return false;
-  yield* publishPrimary(db);
-  const histories = [db.server.history, ...db.record.histories].slice(0, HISTORIES_MAX);
+  const report = { run: db.server.run, phase: "primary" } as const;
+  yield* db.publish({ score: REDIS_SCORE.primary, report, replication: "state=primary" });
+  // Rule 7: a diverged copy makes its own history a recorded one.
+  const adopted = isDiverged(reportOf(db.group, db.settings.self), db.record.histories)
+    ? [position.history!]
+    : [];
+  const histories = [db.server.history, ...adopted, ...db.record.histories].slice(0, HISTORIES_MAX);
   if (!(yield* admitReplicas(db, histories))) return false;
   yield* noteHistory(db);
   return true;
@@ -53,27 +68,43 @@ function* becomePrimary(db: RedisInstance, position: OwnPosition): RedisProcedur
 /** Returns false if the server has to be stopped instead. */
 export function* demote(db: RedisInstance): RedisProcedure<boolean> {
   if (!(yield* db.observe())) return false;
-  if (db.server.upstream === undefined) yield* drainWrites(db);
+  if (db.server.upstream === undefined) {
+    yield* handOver(db);
+    // A client that reconnected before the address leaves would never notice that it has gone.
+    if ((yield* step("serviceAddress"))?.isHere) yield* step("closePorts");
+  }
   if (!(yield* becomeReplica(db))) return false;
   yield* db.withdraw();
   yield* actAsReplica(db);
   return true;
 }
 
-/** Holds new writes until the connected replicas have all earlier ones, so that any of them can take over. */
-function* drainWrites(db: RedisInstance): RedisProcedure {
-  yield* step("pauseWrites", db.settings.timeoutMs);
+/** Makes a server read-only that an operator has promoted. It keeps any writes of its own (rule 7). */
+export function* revertPromotion(db: RedisInstance): RedisProcedure<boolean> {
+  return (yield* holdWrites(db)) && (yield* noteDivergence(db)) && (yield* becomeReplica(db));
+}
+
+function* holdWrites(db: RedisInstance): RedisProcedure<boolean> {
+  return (yield* step("pauseWrites", db.settings.timeoutMs)) && (yield* db.observe());
+}
+
+/** Waits until the replicas have all writes. If none gets them, the floor keeps all from being promoted. */
+function* handOver(db: RedisInstance): RedisProcedure {
+  if (!(yield* holdWrites(db))) return;
+  const end = db.server.offset;
+  const hasSuccessor = (): boolean => db.server.acknowledged.some((each) => each >= end);
   yield* within(SILENT_SECONDS * 1_000, function* () {
-    if (!(yield* db.observe())) return true;
-    return db.server.acknowledged.every((each) => each === db.server.offset);
+    if (!(yield* db.observe()) || db.server.downstreams.length === 0) return true;
+    // A replica that is loading has acknowledged nothing.
+    return hasSuccessor() && db.server.acknowledged.every((each) => each >= end || each === 0);
   });
+  const isLoaded = yield* db.load();
+  if (isLoaded || !(yield* isMarked("promoted"))) yield* noteDivergence(db);
+  if (isLoaded && isRecordedPrimary(db) && !hasSuccessor()) yield* db.change(db.record);
 }
 
 function* becomeReplica(db: RedisInstance): RedisProcedure<boolean> {
-  const wasPrimary = db.server.upstream === undefined;
-  yield* step("detach");
-  // On an old connection, WAIT could later confirm a write that a new primary has discarded.
-  if (wasPrimary && !(yield* step("closeClients"))) return false;
+  if (!(yield* step("stepDown"))) return false;
   if (!(yield* revokeOthers(db)) || !db.isDetached || db.server.isLoading) return false;
   yield* step("forget", "promoted");
   return true;

@@ -3,15 +3,13 @@ import { OCF } from "../../model/agents/exit-code.ts";
 import type { ActionResult } from "../database-actions.ts";
 import { within } from "../step-procedure.ts";
 import type { RedisInstance } from "./redis-instance.ts";
-import { readNote } from "./redis-position.ts";
+import { disownLostFiles, hasAppendFile, readNote } from "./redis-position.ts";
 import { livePrimary } from "./redis-reports.ts";
 import { type RedisProcedure, step } from "./redis-steps.ts";
 
 /** A large data set continues to load after the start. */
 const LOADING_MS: Millis = 3_000;
 const REFUSAL_MS: Millis = 5_000;
-/** A new append-only file contains only a header. */
-const NEW_AOF_MAX_BYTES = 128;
 
 /** Returns undefined if the server runs. */
 export function* startServer(db: RedisInstance): RedisProcedure<ActionResult | undefined> {
@@ -24,9 +22,12 @@ export function* startServer(db: RedisInstance): RedisProcedure<ActionResult | u
     const elapsed = (yield* step("now")) - began;
     if (isUp) return !db.server.isLoading || elapsed >= LOADING_MS;
     const { state } = db.observation;
+    // Loading replays slow commands.
+    if (state === "busy") return elapsed >= db.settings.timeoutMs / 2;
     return state === "down" || (state === "refusing" && elapsed >= REFUSAL_MS);
   });
   const { observation } = db;
+  if (observation.state === "busy") return undefined;
   if (observation.state === "refusing")
     return failure(`Redis refuses the agent: ${observation.reason}`);
   if (observation.state !== "up") {
@@ -39,24 +40,33 @@ export function* startServer(db: RedisInstance): RedisProcedure<ActionResult | u
     const reason = `Redis ${observation.version} is too old: the agent needs 6.2 or later`;
     return { code: OCF.notInstalled, reason };
   }
-  const snapshot = yield* ignoredSnapshot(db);
-  if (snapshot === undefined) return undefined;
-  yield* step("abandon");
-  return failure(
-    `Redis ignores the data in ${snapshot}: start it with appendonly no, then run: redis-cli config set appendonly yes`,
-  );
+  const mistake = yield* ignoredFiles(db);
+  if (mistake !== undefined) {
+    yield* step("abandon");
+    return failure(mistake);
+  }
+  yield* disownLostFiles(db);
+  return undefined;
 }
 
-/** With appendonly, Redis ignores an existing snapshot, starts empty, and later overwrites the snapshot. */
-function* ignoredSnapshot(db: RedisInstance): RedisProcedure<string | undefined> {
+/** Redis reads either the append-only file or the snapshot. After a change of appendonly, the other has the data. */
+function* ignoredFiles(db: RedisInstance): RedisProcedure<string | undefined> {
   const { files, isLoading, keys } = db.server;
-  if (!files.isAppendOnly || isLoading || keys > 0) return undefined;
+  const isRecorded = (yield* db.load()) && db.record.serial > 0;
+  // The files are outdated anyway if another node serves the data.
+  if (isRecorded && livePrimary(db.group) !== undefined) return undefined;
+  const noted = isRecorded ? (yield* readNote(db)).files : "";
+  const other = files.isAppendOnly ? "rdb" : "aof";
+  const wasStoppedWithOther =
+    noted.includes("x") && noted.startsWith(`${yield* step("checksumOf", other)}x`);
+  if (!files.isAppendOnly) {
+    return (wasStoppedWithOther || noted === "synced") && (yield* step("hasUsedAppendFile"))
+      ? `Redis ignores the append-only file in ${files.directory}, which has the latest data: start it with appendonly yes`
+      : undefined;
+  }
+  const wasInUse = isRecorded && (/^synced$|x0$/.test(noted) || (yield* hasAppendFile(db)));
+  if (!wasStoppedWithOther && (isLoading || keys > 0 || wasInUse)) return undefined;
   const snapshot = yield* step("findSnapshot");
-  if (snapshot === undefined || !(yield* db.load()) || db.record.serial === 0) return snapshot;
-  // The snapshot is outdated if another node serves the data, or if the append-only file was in use.
-  const isOutdated =
-    livePrimary(db.group) !== undefined ||
-    /^synced$|x0$/.test((yield* readNote(db)).files) ||
-    files.appendOnlyBytes > NEW_AOF_MAX_BYTES;
-  return isOutdated ? undefined : snapshot;
+  if (snapshot === undefined && !wasStoppedWithOther) return undefined;
+  return `Redis ignores the data in ${snapshot ?? files.directory}: start it with appendonly no, then run: redis-cli config set appendonly yes`;
 }
