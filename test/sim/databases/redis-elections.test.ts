@@ -1,0 +1,294 @@
+import { describe, expect, test } from "vitest";
+import { RedisModelCluster } from "./redis-model-cluster.ts";
+import type { RedisModelNode } from "./redis-model-node.ts";
+import { includes } from "./redis-model-server.ts";
+
+const SEEDS = 20;
+const ROUNDS = 20;
+const EVENTS_PER_ROUND = 5;
+
+function pick<T>(db: RedisModelCluster, list: readonly T[]): T {
+  return list[db.random.below(list.length)]!;
+}
+
+function heal(db: RedisModelCluster) {
+  for (const faults of [db.cutLinks, db.staleViews, db.stalled]) faults.clear();
+  for (const node of db.nodes) node.isOn = true;
+}
+
+/** As a DC that sees no primary. */
+function promoteElected(db: RedisModelCluster) {
+  const elected = db.nodes.filter(({ attributes }) => attributes["master-db"] === "100");
+  if (elected.length > 0) db.call(pick(db, elected), "promote");
+}
+
+/** Runs until a new write is confirmed, and at least this many replicas follow. */
+function serves(db: RedisModelCluster, followers = 1): boolean {
+  for (let round = 0; round < 60; round++) {
+    const before = db.lastConfirmed;
+    db.runFor(1_500);
+    const { primary } = db;
+    const following = db.nodes.filter(
+      ({ server, attributes }) =>
+        server?.history === primary?.server?.history &&
+        attributes["paceline-replication-db"]?.startsWith("state=following"),
+    );
+    if (primary?.server?.isPaused) {
+      // An abandoned demotion.
+      db.call(primary, "demote");
+      db.runFor(6_000);
+    } else if (!primary?.server?.isPrimary) promoteElected(db);
+    else if (db.lastConfirmed !== before && following.length >= followers) return true;
+  }
+  return false;
+}
+
+function recovers(db: RedisModelCluster): boolean {
+  heal(db);
+  db.runFor(2_000);
+  return serves(db, db.nodes.length - 1);
+}
+
+function started(seed: number, size = 3, syncsAlways = true) {
+  const db = new RedisModelCluster(seed, size, syncsAlways);
+  expect(recovers(db), `the first start with seed ${seed}`).toBe(true);
+  db.runFor(3_000);
+  const primary = db.primary!;
+  const replicas = db.nodes.filter((node) => node !== primary) as [RedisModelNode, RedisModelNode];
+  return { db, primary, replicas };
+}
+
+function elect(db: RedisModelCluster, node: RedisModelNode) {
+  db.runFor(db.random.below(2_000));
+  if (db.random.next() < 0.3) db.call(node, "promote");
+  else promoteElected(db);
+}
+
+function cut(db: RedisModelCluster, node: RedisModelNode, primary: RedisModelNode) {
+  db.cutLinks.add(`${node.name} ${primary.name}`);
+}
+
+function isolate(db: RedisModelCluster, node: RedisModelNode) {
+  db.staleViews.set(node.name, db.view());
+}
+
+type Event = (db: RedisModelCluster, node: RedisModelNode, primary: RedisModelNode) => unknown;
+
+/** These destroy no data, so any number of them may overlap. */
+const HARMLESS: Record<string, Event> = {
+  healing: heal,
+  election: elect,
+  "cut link": cut,
+  "lost quorum": isolate,
+  "stalled agent": (db, node) => db.stalled.add(node.name),
+  "clean stop": (db, node) => db.end(node, "stop", db.random.next() < 0.5),
+  "stray promotion": (db, node) => db.call(node, "promote"),
+  "two candidates": (db) => db.nodes.slice(-2).map((node) => db.call(node, "promote")),
+  switchover: (db, node, primary) => {
+    db.call(primary, "demote");
+    elect(db, node);
+  },
+  "failover beside a live primary": (db, node, primary) => {
+    isolate(db, primary);
+    elect(db, node);
+  },
+  "a lagging candidate beside a live primary": (db, node, primary) => {
+    cut(db, node, primary);
+    for (const other of db.nodes) if (other !== node && db.random.next() < 0.5) isolate(db, other);
+    db.runFor(db.random.below(8_000));
+    isolate(db, primary);
+    elect(db, node);
+  },
+  "a member that leaves while the other lags": (db, node, primary) => {
+    cut(db, node, primary);
+    db.runFor(1_000);
+    for (const other of db.nodes)
+      if (other !== node && other !== primary) db.end(other, "stop", false);
+    db.runFor(db.random.below(8_000));
+    isolate(db, primary);
+    elect(db, node);
+  },
+  "voters that see the former primary again": (db, node, primary) => {
+    const before = db.view();
+    isolate(db, primary);
+    db.runFor(2_000);
+    db.call(node, "promote");
+    db.runFor(db.random.below(500));
+    for (const { name } of db.nodes) if (name !== node.name) db.staleViews.set(name, before);
+  },
+};
+
+/** With `appendfsync always`, these are harmless too. */
+const CRASHES: Record<string, Event> = {
+  "power loss": (db, node) => db.end(node, "crash", db.random.next() < 0.5),
+  "failover after a power loss": (db, node, primary) => {
+    db.end(primary, "crash", db.random.next() < 0.5);
+    elect(db, node);
+  },
+  "blackout after a replica fell behind": (db, node, primary) => {
+    if (node !== primary) db.end(node, "stop", false);
+    db.runFor(db.random.below(8_000));
+    for (const each of db.nodes) db.end(each, "crash", each === node || db.random.next() < 0.6);
+    elect(db, node);
+  },
+};
+
+/** The manual allows one such fault until all replicas follow again. */
+function destroy(db: RedisModelCluster) {
+  const [victim, lagging] = [pick(db, [db.primary!, ...db.nodes]), pick(db, db.nodes)];
+  cut(db, lagging, db.primary!);
+  db.runFor(db.random.below(2_000));
+  db.end(victim, "crash");
+  if (db.syncsAlways || db.random.next() < 0.5) victim.loseAppendFile();
+  if (db.random.next() < 0.3) victim.disk.note = "";
+}
+
+test.each([
+  [2, "always"],
+  [3, "always"],
+  [3, "everysec"],
+  [5, "always"],
+] as const)(
+  "%i Redis nodes with appendfsync %s lose no confirmed write in 250 elections",
+  (size, appendfsync) => {
+    let promotions = 0;
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const { db } = started(seed, size, appendfsync === "always");
+      db.promotions = 0;
+      db.lateShare = 0.05;
+      expect(() => {
+        for (let round = 0; round < ROUNDS; round++) {
+          const isDestructive = db.random.next() < 0.3;
+          if (isDestructive) destroy(db);
+          const mayCrash = db.syncsAlways && !isDestructive;
+          const events = Object.values({ ...HARMLESS, ...(mayCrash && CRASHES) });
+          for (let count = 0; count < EVENTS_PER_ROUND; count++) {
+            pick(db, events)(db, pick(db, db.nodes), db.primary!);
+            db.runFor(db.random.below(pick(db, [500, 4_000])));
+          }
+          if (!recovers(db)) throw new Error(`no recovery: ${JSON.stringify(db.view())}`);
+        }
+      }, `seed ${seed}`).not.toThrow();
+      promotions += db.promotions;
+    }
+    expect(promotions).toBeGreaterThanOrEqual(250);
+  },
+);
+
+describe.each([1, 2, 3, 4, 5])("Redis with seed %i", (seed) => {
+  test("resumes without the replicas if the last primary synced every write, even of an empty queue", () => {
+    const { db, primary, replicas } = started(seed);
+    db.end(replicas[0], "stop", false);
+    db.keys = 0;
+    expect(serves(db)).toBe(true);
+    db.runFor(2_000);
+    db.end(primary, "crash");
+    db.end(replicas[1], "crash", false);
+    replicas[0].isOn = true;
+    expect(serves(db)).toBe(true);
+    expect(db.primary).toBe(primary);
+  });
+
+  test("fails over without a member that is loading, but keeps its only member", () => {
+    const { db, primary, replicas } = started(seed);
+    const [loading, other] = replicas;
+    loading.server!.loadingTicks = 10_000;
+    db.runFor(5_000);
+    expect(db.recorded.members.map(({ node }) => node)).toEqual([other.name]);
+    db.end(primary, "crash", false);
+    db.runFor(5_000);
+    expect(other.attributes["master-db"]).toBe("100");
+    primary.isOn = true;
+    expect(serves(db)).toBe(true);
+    db.nodes.find((node) => node !== loading && node !== db.primary)!.server!.loadingTicks = 10_000;
+    db.runFor(5_000);
+    expect(db.recorded.members).toHaveLength(1);
+  });
+
+  test.each([true, false])(
+    "keeps the writes of a promotion by hand (it has all others: %s)",
+    (isComplete) => {
+      const { db, primary, replicas } = started(seed);
+      const [chosen, other] = replicas;
+      for (const { name } of db.nodes) db.stalled.add(name);
+      primary.server!.isPaused = isComplete;
+      if (!isComplete) cut(db, chosen, primary);
+      db.runFor(3_000);
+      db.end(primary, "crash");
+      chosen.server!.promote();
+      if (isComplete) other.server!.replicaOf(chosen.name, "");
+      db.runFor(3_000);
+      const write = chosen.server!.data!;
+      heal(db);
+      expect(serves(db, 2)).toBe(isComplete);
+      expect(includes(chosen.server!.data, write)).toBe(true);
+      if (isComplete) expect(db.primary).toBe(chosen);
+      else expect(chosen.attributes["paceline-choice-db"]).toMatch(/^loss /);
+    },
+  );
+
+  test("does not overwrite the writes of a promotion by hand beside a live primary", () => {
+    const { db, replicas } = started(seed);
+    const [stray] = replicas;
+    stray.server!.promote();
+    stray.server!.write(1);
+    const write = stray.server!.data!;
+    db.runFor(5_000);
+    db.end(stray, "crash");
+    db.runFor(20_000);
+    expect(serves(db)).toBe(true);
+    expect(includes(stray.server!.data, write)).toBe(true);
+  });
+
+  test("gives no access to a replica while it cannot be recorded", () => {
+    const { db, primary, replicas } = started(seed);
+    const [member, joining] = replicas;
+    db.end(joining, "stop", false);
+    db.runFor(5_000);
+    db.stalled.add(primary.name);
+    joining.isOn = true;
+    db.runFor(3_000);
+    isolate(db, primary);
+    db.stalled.clear();
+    db.runFor(3_000);
+    db.call(member, "promote");
+    cut(db, joining, member);
+    db.stalled.add(joining.name);
+    db.runFor(15_000);
+    expect(db.primary).toBe(member);
+  });
+
+  test("does not let a voter confirm while its vote may still be counted", () => {
+    const { db, primary, replicas } = started(seed);
+    const [voter, candidate] = replicas;
+    isolate(db, primary);
+    db.runFor(3_000);
+    // The candidate keeps the votes that it has seen, while the voter sees the primary return.
+    db.stalled.add(primary.name).add(candidate.name);
+    db.staleViews.clear();
+    const votes = { ...voter.attributes };
+    db.runFor(5_000);
+    db.stalled.add(voter.name);
+    voter.attributes = votes;
+    isolate(db, primary);
+    db.stalled.delete(candidate.name);
+    db.call(candidate, "promote");
+    db.runFor(3_000);
+    expect(recovers(db)).toBe(true);
+  });
+
+  test("does not count a vote on an earlier record", () => {
+    const { db, primary, replicas } = started(seed);
+    const [voter, candidate] = replicas;
+    isolate(db, primary);
+    db.runFor(3_000);
+    const votes = { ...voter.attributes };
+    expect(recovers(db)).toBe(true);
+    db.stalled.add(voter.name);
+    voter.attributes = votes;
+    isolate(db, primary);
+    db.call(candidate, "promote");
+    db.runFor(15_000);
+    expect(db.primary).toBe(primary);
+  });
+});
