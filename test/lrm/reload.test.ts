@@ -4,7 +4,10 @@ import { LocalManager } from "../../src/lrm/local-manager.ts";
 import { OCF } from "../../src/model/agents/exit-code.ts";
 import type { OperationRequest } from "../../src/model/agents/operation.ts";
 import type { OperationRecord } from "../../src/model/cluster/cluster-status.ts";
-import type { PolicyDefinition } from "../../src/model/definition/policy-definition.ts";
+import type {
+  PolicyDefinition,
+  PrimitiveDefinition,
+} from "../../src/model/definition/policy-definition.ts";
 import type { Plan, PlanAction } from "../../src/model/reports/plan.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { buildCommand } from "../../src/transition/requests.ts";
@@ -39,10 +42,12 @@ class OneNode {
   readonly calls: string[] = [];
   readonly #metaData: string;
   readonly #manager: LocalManager;
+  readonly #isPromotable: boolean;
   #now = 0;
   #transition = 0;
 
-  constructor(metaData: string) {
+  constructor(metaData: string, isPromotable = false) {
+    this.#isPromotable = isPromotable;
     this.#metaData = metaData;
     this.#manager = new LocalManager({
       node: "node1",
@@ -64,7 +69,11 @@ class OneNode {
   }
 
   plan(params: Record<string, string>): Plan {
-    return plan(definition(params), statusOf(this.#manager), NOW);
+    return plan(definition(params, this.#isPromotable), statusOf(this.#manager), NOW);
+  }
+
+  setScore(value: string): void {
+    this.#manager.step(++this.#now, { kind: "set-attribute", name: "master-web", value });
   }
 
   records(): readonly OperationRecord[] {
@@ -101,26 +110,30 @@ class OneNode {
   }
 }
 
-function definition(params: Record<string, string>): PolicyDefinition {
+function definition(params: Record<string, string>, isPromotable: boolean): PolicyDefinition {
   const set = (values: Record<string, string>) => {
     return [{ id: "set", score: 0, values: new Map(Object.entries(values)) }];
   };
   const monitor = { id: "monitor", name: "monitor", interval: "10s", meta: [], params: [] };
+  const web: PrimitiveDefinition = {
+    kind: "primitive",
+    id: "web",
+    agent: { class: "ocf", provider: "test", type: "Fake" },
+    meta: [],
+    params: set(params),
+    operations: [{ ...monitor, options: new Map() }],
+    utilization: [],
+  };
+  const meta = set({ promotable: "true" });
   return {
     properties: set({ "fencing-enabled": "false" }),
     resourceDefaults: [],
     operationDefaults: [],
     nodes: [{ id: "1", name: "node1", type: "member", attributes: [], utilization: [] }],
     resources: [
-      {
-        kind: "primitive",
-        id: "web",
-        agent: { class: "ocf", provider: "test", type: "Fake" },
-        meta: [],
-        params: set(params),
-        operations: [{ ...monitor, options: new Map() }],
-        utilization: [],
-      },
+      isPromotable
+        ? { kind: "clone", id: "webs", child: web, meta, params: [], utilization: [] }
+        : web,
     ],
     templates: [],
     tags: new Map(),
@@ -156,6 +169,21 @@ describe("a parameter changes", () => {
     node.calls.length = 0;
     node.settle({ workers: "9", port: "80" });
     expect(node.calls).toEqual(["reload-agent", "monitor"]);
+  });
+
+  test.each([
+    [{ workers: "8", port: "80" }, ["reload-agent", "monitor"]],
+    [{ workers: "4", port: "81" }, ["stop", "start", "monitor"]],
+  ])("to %j after a demotion: the instance gets it too", (params, calls) => {
+    const node = new OneNode(RELOADS, true);
+    for (const score of ["10", "-INFINITY"]) {
+      node.setScore(score);
+      node.settle({ workers: "4", port: "80" });
+    }
+    expect(node.calls).toContain("demote");
+    node.calls.length = 0;
+    node.settle(params);
+    expect(node.calls).toEqual(calls);
   });
 
   test("that is not reloadable: it restarts", () => {

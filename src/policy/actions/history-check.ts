@@ -106,7 +106,7 @@ function checkAgent(
 
 /** Returns "start" for operations whose parameters are compared with those of the start. */
 function comparedTask(task: string, intervalMs: number): string {
-  const likeStart = ["monitor", "migrate_from", "promote"].includes(task);
+  const likeStart = ["monitor", "migrate_from", "promote", "demote"].includes(task);
   return intervalMs === 0 && likeStart ? "start" : task;
 }
 
@@ -175,6 +175,15 @@ function isSame({ record: a }: HistoryEntry, { record: b }: HistoryEntry): boole
 
 const CHECKED = new Set(["monitor", "start", "promote", "migrate_from"]);
 
+/**
+ * A demotion replaces the record of the start, and Pacemaker then only reschedules the monitor. Here a monitor keeps
+ * the parameters of the start, so the instance of an agent that can reload would never get the new ones.
+ */
+function isChecked({ record }: HistoryEntry): boolean {
+  if (record.operation === "demote") return record.restartDigest !== undefined;
+  return CHECKED.has(record.operation);
+}
+
 function checkHistory(
   ws: WorkingSet,
   resource: Resource,
@@ -198,7 +207,7 @@ function checkHistory(
     const { operation, intervalMs } = entry.record;
     if (intervalMs > 0 && (resource.maintenance || node.maintenance)) {
       scheduleCancel(ws, resource.task(operation, intervalMs), node, "maintenance mode");
-    } else if (intervalMs > 0 || CHECKED.has(operation)) {
+    } else if (intervalMs > 0 || isChecked(entry)) {
       const before = entries.find((each, at) => at >= start && at < i && isSame(each, entry));
       if (followsContainer(resource.config)) {
         ws.lateChecks.push({ resource, node, entry, before, isLastFailure: false });
