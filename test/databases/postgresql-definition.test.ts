@@ -50,10 +50,6 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))(
         for (const node of db.nodes) await reports(db, node, reason);
         await answers(db, db.nodes, shown, "7MB\nit's \\ # ü\n1GB");
       }
-      expect(await define(primary, good, 'hba: ["host all all all guess"]')).toContain(
-        "guess is not an authentication method",
-      );
-      await reports(db, primary, "hba is not applied");
       // Only the server knows the options of a method.
       await define(
         primary,

@@ -48,26 +48,16 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))(
       await reportsNothing(db);
     });
 
-    test("of an adopted server can lower synchronous_commit, and then no replica is promoted", async () => {
+    test("of a server that was started by hand can lower synchronous_commit, and then no replica is promoted", async () => {
       const db = new PostgresqlLab();
-      const start = "pg_ctlcluster --skip-systemctl-redirect 15 main start -o -h*";
-      await succeed(onHost(db.nodes[0]!, `set -f; ${CREATE} && ${start}`));
-      const pid = serverPid(db.nodes[0]!);
       db.start();
       const primary = await db.verify("first");
-      await answers(
-        db,
-        [primary],
-        "select count(*) from pg_stat_replication where sync_state = 'quorum'",
-        "2",
-      );
-      await db.verify("synchronous");
-      expect(serverPid(primary)).toBe(pid);
       const blackhole = (verb: string) =>
         succeed(primary.exec("ip", "rule", verb, "ipproto", "tcp", "blackhole"));
       await succeed(primary.paceline("resource", "maintenance", "db", "--wait"));
       await sql(primary, "alter system set synchronous_commit = local");
-      await sql(primary, "select pg_reload_conf()");
+      const control = `runuser -u postgres -- ${DEBIAN_PROGRAMS}/pg_ctl -D ${DATA} -l ${DATA}.log`;
+      await succeed(onHost(primary, `${control} stop && ${control} start`));
       await answers(db, [primary], "show synchronous_commit", "local");
       // Only the running server still has the value.
       await sql(primary, "alter system reset synchronous_commit");

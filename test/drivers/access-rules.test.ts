@@ -3,7 +3,6 @@ import {
   type AccessNeeds,
   composeAccess,
   definedRules,
-  ruleMistake,
 } from "../../src/drivers/postgresql/access-rules.ts";
 
 const NEEDS: AccessNeeds = {
@@ -58,19 +57,4 @@ test("with required TLS, no later rule admits the role without it", () => {
     OURS.replace("host", "hostssl"),
     "host all all all trust",
   ]);
-});
-
-test.each([
-  ["# only a comment", undefined],
-  ['hostssl "my #db", other +group ::1/128 cert map=x', undefined],
-  ["host all all 10.0.0.0 255.0.0.0 md5", undefined],
-  ['host all all .example.com ldap ldapprefix="cn="', undefined],
-  ["host all all 10.0.0.1 md5", "a field is missing; an IP address needs a prefix length"],
-  ["host all all 10.0.0.0/33 md5", "10.0.0.0/33 is not a network"],
-  ["hots all all all md5", "hots is not a connection type"],
-  ["local all all scram", "scram is not an authentication method"],
-  ['local "all all peer', "a quotation mark is missing"],
-  ["local all all peer\nhost all all all trust", "it must be a single line"],
-])("judges %j", (line, mistake) => {
-  expect(ruleMistake(line)).toBe(mistake);
 });

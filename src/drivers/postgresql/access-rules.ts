@@ -1,11 +1,8 @@
 /* The lines that paceline keeps at the top of pg_hba.conf, where the first match decides. */
-import { isIP, isIPv4 } from "node:net";
+import { isIPv4 } from "node:net";
 import { MARK } from "./config-lines.ts";
 
 const DEFINED = ` # from the definition ${MARK}`;
-const TYPES = /^(local|host(ssl|nossl|gssenc|nogssenc)?)$/;
-const METHODS =
-  /^(trust|reject|scram-sha-256|md5|password|gss|sspi|ident|peer|ldap|radius|cert|pam|bsd|oauth)$/;
 
 export interface AccessNeeds {
   /** Those of all data nodes. */
@@ -73,24 +70,6 @@ function fieldsOf(line: string): string[] {
   const rule = /^(?:"[^"]*"|[^#])*/.exec(line)![0];
   const fields = rule.match(/(?:"[^"]*"|,[ \t]*|[^ \t\r])+/g) ?? [];
   return fields.map((each) => each.replace(/("[^"]*")|[ \t]/g, "$1"));
-}
-
-/** Finds the mistakes that need no server. The running server checks the rest before the rule takes effect. */
-export function ruleMistake(line: string): string | undefined {
-  if (/[\n\r\0]|\\$/.test(line)) return "it must be a single line";
-  const fields = fieldsOf(line);
-  const [type, , , address = ""] = fields;
-  if (type === undefined || /^include(_dir|_if_exists)?$/.test(type)) return undefined;
-  if (fields.join("").split('"').length % 2 === 0) return "a quotation mark is missing";
-  if (!TYPES.test(type)) return `${type} is not a connection type`;
-  const method = fields[type === "local" ? 3 : isIP(address) ? 5 : 4];
-  if (method === undefined) return "a field is missing; an IP address needs a prefix length";
-  if (!METHODS.test(method)) return `${method} is not an authentication method`;
-  const [ip = "", length] = address.split("/");
-  if (type === "local" || length === undefined) return undefined;
-  const isNetwork =
-    isIP(ip) > 0 && /^\d+$/.test(length) && Number(length) <= (isIPv4(ip) ? 32 : 128);
-  return isNetwork ? undefined : `${address} is not a network`;
 }
 
 function asNetwork(address: string): string {

@@ -2,7 +2,6 @@
 import { isIPv6 } from "node:net";
 import { DaemonLink } from "../common/host-steps.ts";
 import { readText } from "../common/runtime-files.ts";
-import { ruleMistake } from "./access-rules.ts";
 import { type Settings, toBytes } from "./config-lines.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 
@@ -21,13 +20,11 @@ export function definedParameters(host: PostgresqlHost): Settings {
   ]);
 }
 
-/** Throws if a rule is malformed. */
+/** Throws if the parameter is malformed. The loader of the definition has checked the fields of each rule. */
 export function definedAccess(host: PostgresqlHost): string[] {
-  return (JSON.parse(host.parameter("hba") ?? "[]") as string[]).map((line) => {
-    const mistake = ruleMistake(line);
-    if (mistake !== undefined) throw new Error(`${JSON.stringify(line)}: ${mistake}`);
-    return toBytes(line);
-  });
+  const lines = JSON.parse(host.parameter("hba") ?? "[]") as string[];
+  if (lines.some((line) => /[\n\r\0]/.test(line))) throw new Error("a rule must be one line");
+  return lines.map(toBytes);
 }
 
 /** The short form `NAME` calls its parts NAME-server, NAME-ip and NAME-read-ip. */

@@ -167,13 +167,14 @@ async function installSettings(
     canBindAbsent,
   };
   let user = readUserConfig(host, watched);
+  // A trial that cannot run is not a finding. The installed parameters then stay until the next attempt.
   const verdict = await judgeSettings(host, user, needs, (trial) =>
     tryOut(host, { ...trial, parent: files.path("") }),
-  );
+  ).catch((): Verdict => ({}));
   const usesAccepted = verdict.filesError?.rejectsReload === true && files.has(ACCEPTED_FILE);
   const source = usesAccepted ? files.path(ACCEPTED_FILE) : config;
   if (usesAccepted) user = { ...user, files: flatten(watched, source) };
-  else if (verdict.filesError === undefined)
+  else if ((verdict.parameters ?? verdict.parametersError) !== undefined)
     share(
       host,
       ACCEPTED_FILE,
@@ -324,7 +325,8 @@ async function installAccess(
   const reason = errors?.flatMap(([file, number, error]) => {
     const [rule] =
       file === "" || file === path ? definedRules(lines[Number(number) - 1] ?? "") : [];
-    return rule === undefined ? [] : `${JSON.stringify(fromBytes(rule))}: ${error}`;
+    // The rule itself may contain a password.
+    return rule === undefined ? [] : `line ${wanted.indexOf(rule) + 1}: ${error}`;
   })[0];
   if (errors !== undefined && reason === undefined) return;
   // This changes the file, so the next monitor comes here again.

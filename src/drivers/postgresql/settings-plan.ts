@@ -1,6 +1,5 @@
 /* Reads the user's configuration, and decides what can be installed on top of it. */
 import { readdirSync, statSync } from "node:fs";
-import { dirname } from "node:path";
 import { errorText } from "../../core/error-text.ts";
 import { standbyRestoreCommand } from "./archive-catch-up.ts";
 import {
@@ -85,13 +84,10 @@ export function alteredFile({ data }: PostgresqlHost): string {
 }
 
 export function readUserConfig(host: PostgresqlHost, reader: ConfigReader): UserConfig {
-  const optional = (path: string): ConfigLine[] =>
-    reader.read(path) === undefined ? [] : flatten(reader, path);
-  // A new copy of a Debian database has no configuration files yet.
-  const isOptional = dirname(host.config) === host.data && !host.dataHas("postgresql.conf");
+  const path = alteredFile(host);
   return {
-    files: isOptional ? optional(host.config) : flatten(reader, host.config),
-    altered: optional(alteredFile(host)),
+    files: flatten(reader, host.config),
+    altered: reader.read(path) === undefined ? [] : flatten(reader, path),
   };
 }
 

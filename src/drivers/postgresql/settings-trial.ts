@@ -15,7 +15,7 @@ import { readText } from "../common/runtime-files.ts";
 import { type ConfigLine, fromBytes, listOf, type Settings, settingsOf } from "./config-lines.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 
-const TRIAL_MS = 8_000;
+const TRIAL_MS = 15_000;
 /** The errors after which a reload applies nothing (ProcessConfigFileInternal in guc.c). */
 const REJECTS_RELOAD =
   /unrecognized configuration parameter|syntax error|could not open configuration|configuration (file|directory) (name|recursion)/;
@@ -47,7 +47,7 @@ export function isVolatile(path: string): boolean {
   return /^(\/var)?\/run\//.test(path);
 }
 
-/** Returns the reason why a server would not start with these lines. Throws if the trial cannot be prepared. */
+/** Returns the reason why a server would not start with these lines. Throws if the program gives no verdict. */
 export async function tryOut(host: PostgresqlHost, trial: Trial): Promise<Objection | undefined> {
   const { owner } = host;
   const scratch = mkdtempSync(`${trial.parent}/paceline-trial-`);
@@ -117,6 +117,7 @@ function lackOf(settings: Settings, sharedMegabytes: number): Objection | undefi
 }
 
 function objectionIn(output: string, file: string, lines: readonly ConfigLine[]): Objection {
+  if (!/FATAL: |^postgres: /m.test(output)) throw new Error(output);
   const messages = output
     .split("\n")
     .filter(
