@@ -130,11 +130,7 @@ function definition(params: Record<string, string>, isPromotable: boolean): Poli
     resourceDefaults: [],
     operationDefaults: [],
     nodes: [{ id: "1", name: "node1", type: "member", attributes: [], utilization: [] }],
-    resources: [
-      isPromotable
-        ? { kind: "clone", id: "webs", child: web, meta, params: [], utilization: [] }
-        : web,
-    ],
+    resources: [isPromotable ? { kind: "clone", id: "webs", child: web, meta, params: [] } : web],
     templates: [],
     tags: new Map(),
     constraints: [],
