@@ -3,7 +3,7 @@ import { verifyHealthy } from "../../src/cli/common/health-verdict.ts";
 import { ForeseenPlans } from "../../src/controller/planning/foreseen-plans.ts";
 import { findProblems } from "../../src/health/problems.ts";
 import { LocalRecords } from "../../src/lrm/local-records.ts";
-import type { WhatIfReport } from "../../src/model/reports/control.ts";
+import type { TimelineEntry, WhatIfReport } from "../../src/model/reports/control.ts";
 import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
 import { statusView } from "../../src/views/status/status-view.ts";
@@ -112,4 +112,26 @@ test.each([
   const reply = asked(cluster, { method: "what-if", lost: "node1" });
   const { changes } = (reply as { result: WhatIfReport }).result;
   expect(changes.flatMap(({ toRole, to }) => (toRole === "Promoted" ? to : []))).toEqual(expected);
+});
+
+test("the history of every node keeps each warning once, and opens no incident", () => {
+  const { cluster, set } = replicated();
+  const warn = (text: string) => set("node2", "paceline-warning-db", text);
+  warn("set aside /a at 10:00 | delete it");
+  warn("3 files wait; set aside /a at 10:00 | wait; delete it");
+  warn("4 files wait; set aside /b at 11:00; set aside /a at 10:00 | wait; delete it");
+  warn("");
+  warn("set aside /a at 10:00 | delete it");
+  cluster.runFor(5_000);
+  const texts = ["set aside /a at 10:00", "3 files wait", "set aside /b at 11:00"];
+  for (const node of ["node1", "node2", "node3"]) {
+    let entries: readonly TimelineEntry[] = [];
+    cluster.host(node).request({ method: "timeline", limit: 100 }, (reply) => {
+      if (reply.ok) entries = reply.result as TimelineEntry[];
+    });
+    cluster.runFor(100);
+    expect(entries.slice(-3).map(({ phase, message }) => [phase, message])).toEqual(
+      texts.map((text) => ["note", `db on node2: ${text}`]),
+    );
+  }
 });

@@ -16,6 +16,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "database",
     "postgresql",
     "postgresql-settings",
+    "postgresql-backups",
     "redis",
     "drbd",
     "shared-disks",

@@ -19,7 +19,11 @@ import { readText } from "../common/runtime-files.ts";
 import { announce } from "./job-notices.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { type Replay, replayPrivately } from "./private-server.ts";
-import { RecoverySettings } from "./recovery-settings.ts";
+import {
+  type RecoverySettings,
+  readRecoverySettings,
+  removeRecoveryTarget,
+} from "./recovery-settings.ts";
 import { RestoredArchive } from "./restored-archive.ts";
 import { addPlaceholders, noteUsedTimeline } from "./timeline-choice.ts";
 import { historyName } from "./timeline-history.ts";
@@ -44,7 +48,7 @@ export function needsRecovery(host: PostgresqlHost, record: DatabaseRecord): boo
 
 export async function recover(host: PostgresqlHost, record: DatabaseRecord): Promise<void> {
   await host.end("immediate");
-  const settings = await RecoverySettings.read(host);
+  const settings = readRecoverySettings(host);
   const state = stateOf(host);
   const hasArchive = settings.command !== undefined;
   // As in PostgreSQL, a backup without a signal file is not recovered beyond its own end.
@@ -52,13 +56,14 @@ export async function recover(host: PostgresqlHost, record: DatabaseRecord): Pro
     host.dataHas("recovery.signal") || (host.dataHas("standby.signal") && hasArchive);
   if (state === "replaying" || (state === "new" && isRequested))
     announce(host, describeEnd(await replayArchive(host, settings), settings));
-  else if (state !== "promoted" && hasArchive)
+  else if (state === "promoted") announce(host, describeEnd({}, settings));
+  else if (hasArchive)
     announce(
       host,
       "the restore has not used all of the archive, because there was no recovery.signal | for later commits, restore again with that file",
     );
   host.owner.store(`${host.data}/${DONE}`, record.generation);
-  finish(host, settings);
+  finish(host);
 }
 
 function stateOf(host: PostgresqlHost): "new" | "replaying" | "accepted" | "promoted" {
@@ -93,7 +98,7 @@ function describeEnd({ lastSegment, lastCommit }: Replay, { target }: RecoverySe
 }
 
 /** In this order, every interruption leaves a state that leads here again. */
-function finish(host: PostgresqlHost, settings: RecoverySettings): void {
+function finish(host: PostgresqlHost): void {
   const { owner, data } = host;
   const history = historyName(Number(readText(`${data}/${MARK}`)));
   const status = `${data}/pg_wal/archive_status/${history}`;
@@ -101,7 +106,7 @@ function finish(host: PostgresqlHost, settings: RecoverySettings): void {
     // The server may have been killed before it marked the file for the archiver.
     if (!existsSync(`${status}.done`)) owner.touch(`${status}.ready`);
   }
-  settings.remove();
+  removeRecoveryTarget(host);
   owner.act(() => rmSync(`${data}/recovery.signal`, { force: true }));
   syncPath(data);
   owner.touch(`${data}/standby.signal`);

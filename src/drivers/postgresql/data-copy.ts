@@ -20,7 +20,7 @@ import { announce } from "./job-notices.ts";
 import { moveIntoPlace, prepareDirectory, runVisibly } from "./job-tools.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { slotOf } from "./replication-names.ts";
-import { describeSource } from "./timeline-history.ts";
+import { describeSource, SEGMENT_NAME } from "./timeline-history.ts";
 
 export async function copy(
   host: PostgresqlHost,
@@ -40,18 +40,17 @@ export async function copy(
   };
   const command = host.parameter("copy_command");
   // The command writes to the tablespaces themselves, and might delete their contents.
-  if (command !== undefined && plan.tablespaces.length > 0) await setAside();
+  const needsVolumes = command !== undefined && plan.tablespaces.length > 0;
+  if (needsVolumes) await setAside();
   const isByCommand =
     command !== undefined && (await tryCommand(host, command, source, temporary, plan));
   if (!isByCommand) await takeBaseBackup(host, source, temporary, plan);
   owner.touch(`${temporary}/standby.signal`);
   writeLabel(host, temporary, record);
-  if (command === undefined || plan.tablespaces.length === 0) await setAside();
+  if (isByCommand) permitArchive(host, record.epoch, await describeSource(host, source));
+  if (!needsVolumes) await setAside();
   for (const volume of volumesOf(plan)) unstage(host, temporary, volume);
-  if (isByCommand) {
-    permitArchive(host, record.epoch, await describeSource(host, source));
-    files.remember(UNPROVEN_COPY);
-  }
+  if (isByCommand) files.remember(UNPROVEN_COPY);
   moveIntoPlace(host, temporary);
 }
 
@@ -99,6 +98,9 @@ async function takeBaseBackup(
       ({ path, pathOnSource }) => `-T${escaped(pathOnSource)}=${escaped(path)}/${STAGING}`,
     ),
   ]);
+  // The last segment can lack this mark. After a promotion it would be archived again, which many commands refuse.
+  for (const name of namesIn(`${temporary}/pg_wal`).filter((each) => SEGMENT_NAME.test(each)))
+    host.owner.touch(`${temporary}/pg_wal/archive_status/${name}.done`);
 }
 
 function volumesOf({ wal, tablespaces }: CopyPlan): Volume[] {

@@ -79,9 +79,15 @@ function moveAside(host: PostgresqlHost, volume: Volume, { suffix, major }: Repl
   lchownSync(aside, owner.account.uid, owner.account.gid);
   syncPath(dirname(aside));
   moveEntries(host, contentsOf(volume, major), volume.path, aside);
-  const old = `${data}.${suffix}`;
-  for (const { link, path } of linkedVolumes(old))
-    if (path === volume.path) setLink(host, `${old}/${link}`, aside);
+  // A directory that an operator has moved away must not keep a link to the new copy's files either.
+  const former = namesIn(dirname(data))
+    .map((name) => join(dirname(data), name))
+    .filter((path) => path.startsWith(`${data}.`) && path !== `${data}.copying`)
+    .filter((path) => existsSync(`${path}/PG_VERSION`) || path === `${data}.${suffix}`);
+  for (const old of former) {
+    for (const { link, path } of linkedVolumes(old))
+      if (path === volume.path) setLink(host, `${old}/${link}`, aside);
+  }
 }
 
 export function moveEntries(

@@ -4,7 +4,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { shellWord } from "../../core/shell-word.ts";
 import { runProgram } from "../../io/process/run-program.ts";
 import { runBlocking } from "../../io/process/start-process.ts";
-import { readText } from "../common/runtime-files.ts";
 import { showProgress } from "./job-notices.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import type { RecoverySettings } from "./recovery-settings.ts";
@@ -97,6 +96,7 @@ export async function replayPrivately(
     fastPath: true,
     onSpawn: (started) => (pid = started),
   }).then(({ code }) => (exitCode = code));
+  let isAtEnd = false;
   try {
     while (exitCode === undefined && !isPromoted(host)) {
       const { lastSegment } = watch.replay;
@@ -105,9 +105,11 @@ export async function replayPrivately(
           host,
           `the restore has fetched the archive up to ${lastSegment} | wait for its end`,
         );
-      const waiting = host.dataHas("standby.signal") ? watch.takeWaiting() : undefined;
-      if (waiting !== undefined && !host.dataHas("promote") && (await isEnd(waiting)))
+      const waiting = watch.takeWaiting();
+      if (waiting !== undefined && !isAtEnd && (await isEnd(waiting))) {
+        isAtEnd = true;
         await owner.run([`${bin}/pg_ctl`, "promote", "-sW", "-D", data]);
+      }
       await sleep(POLL_MS);
     }
   } finally {
@@ -129,14 +131,12 @@ function serverOptions(host: PostgresqlHost, settings: RecoverySettings): string
   const sockets = files.path("private");
   mkdirSync(sockets, { recursive: true, mode: 0o700 });
   runBlocking(["chown", "-h", String(owner.account.uid), sockets]);
+  files.share("private.conf", settings.lines.join("\n"), owner.account);
   files.share("private.hba", "local all all reject");
   // The server stops after a code above 125, and otherwise tries again.
   const report = 'code=$?; echo "restore_command for %f ended with $code" >&2; exit $code';
-  const defined = JSON.parse(host.parameter("parameters") ?? "{}") as Record<string, string>;
-  const version = Number.parseInt(readText(`${data}/PG_VERSION`) ?? "", 10);
   return [
-    ...Object.entries(defined).map(([name, value]) => `${name}=${value}`),
-    `config_file=${settings.file}`,
+    `config_file=${files.path("private.conf")}`,
     `data_directory=${data}`,
     `hba_file=${files.path("private.hba")}`,
     `unix_socket_directories=${sockets}`,
@@ -144,7 +144,7 @@ function serverOptions(host: PostgresqlHost, settings: RecoverySettings): string
     "listen_addresses=",
     "external_pid_file=",
     "ssl=off",
-    // Nothing may write to the database before it has replicas.
+    // A subscription would confirm changes that no replica has.
     "max_logical_replication_workers=0",
     "autovacuum=off",
     "hot_standby=off",
@@ -162,7 +162,7 @@ function serverOptions(host: PostgresqlHost, settings: RecoverySettings): string
     // The new timeline's files are marked, and the primary archives them later.
     "archive_mode=on",
     "archive_command=",
-    ...(version >= 15 ? ["archive_library="] : []),
+    ...(host.dataVersion() >= 15 ? ["archive_library="] : []),
     "logging_collector=off",
     "log_destination=stderr",
     "log_line_prefix=",

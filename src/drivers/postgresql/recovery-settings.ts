@@ -1,73 +1,55 @@
 /* The recovery settings that an operator or a backup tool has written, and that the agent's own would override. */
-import { existsSync, rmSync } from "node:fs";
-import { dirname } from "node:path";
+import { existsSync } from "node:fs";
+import { fromBytes, parseSetting, settingLines, settingsOf } from "./config-lines.ts";
+import { definedParameters } from "./defined-settings.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
+import { NO_RECOVERY_TARGET } from "./required-settings.ts";
+import { alteredFile, readUserConfig, WatchedFiles } from "./settings-plan.ts";
 
-const TARGETS = ["", "_lsn", "_name", "_time", "_xid"].map((each) => `recovery_target${each}`);
-const AGENTS_LINE = /# managed by paceline$|^\s*include\w*[\s=]+'[^']*paceline[\w-]*\.conf'/;
-const TARGET_LINE = /^\s*recovery_target\w*[\s=]/i;
-
-export class RecoverySettings {
-  /** The user's configuration without the agent's lines. It is beside the original, for relative includes. */
-  readonly file: string;
+export interface RecoverySettings {
+  /** The user's configuration and the definition's parameters. */
+  readonly lines: readonly string[];
   /** That of postgresql.auto.conf, which belongs to this restore; else of the definition; else of the other files. */
-  command: string | undefined;
+  readonly command: string | undefined;
   /** `NAME = VALUE`, for messages. */
-  target: string | undefined;
-  timeline = "latest";
-  readonly #host: PostgresqlHost;
+  readonly target: string | undefined;
+  readonly timeline: string;
+}
 
-  private constructor(host: PostgresqlHost) {
-    this.#host = host;
-    this.file = `${dirname(host.config)}/paceline-recovery.conf`;
-  }
+export function readRecoverySettings(host: PostgresqlHost): RecoverySettings {
+  const config = readUserConfig(host, new WatchedFiles(host));
+  const [files, altered] = [config.files, config.altered].map((lines) =>
+    lines.map(({ text }) => fromBytes(text)),
+  ) as [string[], string[]];
+  const values = settingsOf([...files, ...altered]);
+  const target = [...NO_RECOVERY_TARGET.keys()].find((name) => values.get(name));
+  return {
+    lines: [...files, ...settingLines(definedParameters(host)).map(fromBytes)],
+    command:
+      settingsOf(altered).get("restore_command") ||
+      host.parameter("restore_command") ||
+      values.get("restore_command") ||
+      undefined,
+    target: target && `${target} = ${values.get(target)}`,
+    timeline: values.get("recovery_target_timeline") ?? "latest",
+  };
+}
 
-  static async read(host: PostgresqlHost): Promise<RecoverySettings> {
-    const settings = new RecoverySettings(host);
-    await settings.#load();
-    return settings;
-  }
-
-  async #load(): Promise<void> {
-    const host = this.#host;
-    const own = linesOf(host, host.config).filter((line) => !AGENTS_LINE.test(line));
-    const defined = host.parameter("restore_command")?.replace(/['\\]/g, "\\$&");
-    // The file is written with one byte per character.
-    const line = Buffer.from(`restore_command = '${defined?.replaceAll("\n", "\\n")}'`);
-    host.owner.store(this.file, [...own, ...(defined ? [line.toString("latin1")] : [])].join("\n"));
-    const command = await this.#value("restore_command");
-    this.command = command && !command.includes("/archive-catch-up ") ? command : undefined;
-    this.timeline = await this.#value("recovery_target_timeline");
-    for (const name of TARGETS) {
-      const value = await this.#value(name);
-      if (value !== "") this.target = `${name} = ${value}`;
+/** A target that stayed in the files would end the next restore early. */
+export function removeRecoveryTarget(host: PostgresqlHost): void {
+  const included = readUserConfig(host, new WatchedFiles(host))
+    .files.filter(({ text }) => isTarget(text))
+    .map(({ origin }) => origin.replace(/:\d+$/, ""));
+  for (const path of new Set([...included, alteredFile(host)].filter(existsSync))) {
+    const lines = host.owner.read(path).split("\n");
+    try {
+      host.owner.store(path, lines.map((line) => (isTarget(line) ? `#${line}` : line)).join("\n"));
+    } catch {
+      // An included file may belong to root. The agent's own settings override it.
     }
-  }
-
-  #value(name: string): Promise<string> {
-    const { owner, bin, data } = this.#host;
-    const options = ["-C", name, "-D", data, "-c", `config_file=${this.file}`];
-    return owner
-      .run([`${bin}/postgres`, ...options, "-c", "lc_messages=C"])
-      .catch(({ message }: Error) => {
-        const lines = message.split("\n").map((each) => each.replace(/^.*?[A-Z]{3,}: +/, ""));
-        throw new Error(
-          `the restore cannot begin: ${lines.join(", ").replaceAll(this.file, this.#host.config)} | correct the setting`,
-        );
-      });
-  }
-
-  /** A target that stayed in the files would end the next restore early. */
-  remove(): void {
-    const host = this.#host;
-    for (const path of [host.config, `${host.data}/postgresql.auto.conf`].filter(existsSync)) {
-      const lines = linesOf(host, path).map((line) => (TARGET_LINE.test(line) ? `#${line}` : line));
-      host.owner.store(path, lines.join("\n"));
-    }
-    host.owner.act(() => rmSync(this.file, { force: true }));
   }
 }
 
-function linesOf({ owner }: PostgresqlHost, path: string): string[] {
-  return existsSync(path) ? owner.read(path).split("\n") : [];
+function isTarget(line: string): boolean {
+  return parseSetting(line)?.[0].startsWith("recovery_target") === true;
 }

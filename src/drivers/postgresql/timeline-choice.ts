@@ -25,7 +25,7 @@ const PROBE_MS: Readonly<Record<"failover" | "chosen", Millis>> = {
 
 /** Includes the entries that the agent's own settings override. */
 const USERS_COMMAND = `SELECT setting FROM pg_show_all_file_settings()
-  WHERE lower(name) = 'restore_command' AND setting <> '' AND setting NOT LIKE '%/archive-catch-up %'
+  WHERE lower(name) = 'restore_command' AND setting <> '' AND strpos(setting, '/archive-catch-up') = 0
   ORDER BY seqno DESC LIMIT 1`;
 
 /** Notes the highest timeline of the database that this data directory replaces. */

@@ -51,6 +51,11 @@ export class OwnHost {
     this.#files.set(path, file);
   }
 
+  /** Mounts a directory as a volume of this node. */
+  mount(directory: string, mountPoint: string): void {
+    this.#files.set(mountPoint, directory);
+  }
+
   /** Empties the private directories below /run and /proc, as a power cut does. */
   forgetMemory(): void {
     for (const place of this.#places.filter((each) => /^\/(run|proc)\b/.test(each))) {
