@@ -14,7 +14,7 @@ import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
-import { recordWarnings } from "../timeline/warning-entries.ts";
+import { recordWarnings } from "./warning-entries.ts";
 
 /** An attribute is a word or a number; agents also keep log positions and lists of them there. */
 const NAME_MAX = 255;

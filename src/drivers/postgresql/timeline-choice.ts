@@ -7,9 +7,9 @@
  */
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import type { Millis } from "../../core/units.ts";
+import type { StandbyState } from "../../replication/replication-steps.ts";
 import { readText } from "../common/runtime-files.ts";
-import type { PostgresqlHost } from "./postgresql-host.ts";
-import type { ServerObserver } from "./server-observer.ts";
+import type { PostgresqlHost, Rows } from "./postgresql-host.ts";
 import { historyName, timelineIn } from "./timeline-history.ts";
 import { fetchFile } from "./wal-archive.ts";
 import { timelineOf } from "./wal-position.ts";
@@ -28,13 +28,19 @@ const USERS_COMMAND = `SELECT setting FROM pg_show_all_file_settings()
   WHERE lower(name) = 'restore_command' AND setting <> '' AND strpos(setting, '/archive-catch-up') = 0
   ORDER BY seqno DESC LIMIT 1`;
 
+interface ObservedServer {
+  readonly host: PostgresqlHost;
+  readonly standby: StandbyState | undefined;
+  sql(statements: readonly string[], timeoutMs: Millis): Promise<Rows>;
+}
+
 /** Notes the highest timeline of the database that this data directory replaces. */
 export function noteUsedTimeline({ owner, data }: PostgresqlHost, timeline: number): void {
   owner.store(`${data}/${USED_FILE}`, String(timeline));
 }
 
 /** For a detached standby, immediately before its promotion. */
-export async function skipUsedTimelines(server: ServerObserver): Promise<void> {
+export async function skipUsedTimelines(server: ObservedServer): Promise<void> {
   const { host, standby } = server;
   if (standby === undefined) return;
   const own = timelineOf(standby.position);
