@@ -1,6 +1,5 @@
 /* Changes a running PostgreSQL lab as its operator would. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { expect } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { attributesOf, type PostgresqlLab, pathOn, sql, succeed } from "./postgresql-lab.ts";
 
@@ -26,9 +25,9 @@ export function edit(node: LabNode, path: string, change: (text: string) => stri
 /** The agent's problem and warning on one node. */
 export async function messagesOf(node: LabNode): Promise<string> {
   const attributes = await attributesOf(node);
-  expect(attributes).toBeDefined();
+  if (attributes === undefined) return "the daemon does not answer";
   return ["problem", "warning"]
-    .flatMap((kind) => attributes![`paceline-${kind}-db-server`] ?? [])
+    .flatMap((kind) => attributes[`paceline-${kind}-db-server`] ?? [])
     .join("\n");
 }
 
