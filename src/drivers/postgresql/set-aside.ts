@@ -65,7 +65,6 @@ function summarize(host: PostgresqlHost): string[] {
     const where = paths.map(readableShellWord).join(" and ");
     return `set aside ${where}${time ? ` at ${time}` : ""}${reason ? `: ${reason}` : ""}`;
   });
-  if (all.length > SHOWN)
-    texts.push(`older data was set aside ${all.length - SHOWN} times, see ${host.data}.*`);
+  if (all.length > SHOWN) texts.push(`older data is set aside too, see ${host.data}.*`);
   return texts.length === 0 ? [] : [`${texts.join("; ")} | delete it when you no longer need it`];
 }
