@@ -23,7 +23,9 @@ export const HOME = "/var/lib/postgresql";
 export const SHARED = `${HOME}/shared`;
 export const ARCHIVE = `${SHARED}/archive`;
 export const COPY_FROM_ARCHIVE = `cp ${ARCHIVE}/%f %p`;
-export const COPY_TO_ARCHIVE = `test ! -f ${ARCHIVE}/%f && cp %p ${ARCHIVE}/%f.tmp && mv ${ARCHIVE}/%f.tmp ${ARCHIVE}/%f`;
+/** While a node has this file, its archive_command hangs. */
+export const HOLD = `${HOME}/hold`;
+const COPY_TO_ARCHIVE = `while test -e ${HOLD}; do sleep 0.1; done; test ! -f ${ARCHIVE}/%f && cp %p ${ARCHIVE}/%f.tmp && mv ${ARCHIVE}/%f.tmp ${ARCHIVE}/%f`;
 export const BACKUPS_PAGE = readFileSync(join(ROOT, "src/manual/postgresql-backups.md"), "utf8");
 
 /** Runs shell commands as the database's user, with the programs of the version under test. */

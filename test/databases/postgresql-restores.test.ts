@@ -12,6 +12,7 @@ import {
   asOwner,
   COPY_FROM_ARCHIVE,
   expectRows,
+  HOLD,
   historyShows,
   restore,
   SHARED,
@@ -155,6 +156,38 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("a restore", { timeout: TEST
     await restore(db, first, () => asOwner(first, RESTORE));
     await archived(db, await expectRows(db, "second", 100));
     expect(await timelineOn(first)).toBe(used + 1);
+  });
+
+  test("finds the WAL that a primary had not archived before a switchover or a crash", async () => {
+    const db = archivingLab([DEFINED]);
+    db.start();
+    const first = await db.verify("first");
+    await backUp(first);
+    const fallBehind = async (node: LabNode, count: number): Promise<string> => {
+      await asOwner(node, `touch ${HOLD}`);
+      await addRows(node, count);
+      const name = await sql(node, "select pg_walfile_name(pg_switch_wal())");
+      await db.write(node, `after ${count}`);
+      return sharedPath(db, `${ARCHIVE}/${name}`);
+    };
+    const beforeSwitchover = await fallBehind(first, 20);
+    const second = await switchOver(db, first);
+    expect(existsSync(beforeSwitchover)).toBe(false);
+    await asOwner(first, `rm ${HOLD}`);
+    await db.until("the replica has archived its WAL", async () => existsSync(beforeSwitchover));
+
+    await fallBehind(second, 3);
+    const senders = await sql(second, "select pid from pg_stat_replication");
+    for (const pid of senders!.split("\n")) process.kill(Number(pid), "SIGSTOP");
+    await sql(second, "checkpoint");
+    await second.crash();
+    await db.verify("second", db.others(second));
+    await asOwner(second, `rm ${HOLD}`);
+    second.start();
+    await archived(db, await db.verify("third"));
+    expect(setAside(second, "diverged")).toHaveLength(1);
+    await restore(db, first, () => asOwner(first, RESTORE, SIGNAL));
+    await expectRows(db, "fourth", 123);
   });
 
   test("elsewhere does not lead replicas or a failover onto its timeline", async () => {

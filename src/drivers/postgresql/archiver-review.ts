@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 import type { ServerReview } from "../../replication/replication-steps.ts";
+import { archiveLeftovers } from "./leftover-wal.ts";
 import type { ServerObserver } from "./server-observer.ts";
 
 const STALLED_MS: Millis = 60_000;
@@ -17,7 +18,8 @@ export async function reviewArchiver(
   logFile: () => string,
 ): Promise<ServerReview[]> {
   const [[mode] = []] = await server.sql(["SHOW archive_mode"]);
-  const isActive = mode === "always" || (mode === "on" && server.standby === undefined);
+  if (mode === "on" && server.standby !== undefined) return await archiveLeftovers(server);
+  const isActive = mode === "always" || mode === "on";
   const [[archived, isFailing, count = "0", oldest] = []] = isActive
     ? await server.sql([ARCHIVER])
     : [];

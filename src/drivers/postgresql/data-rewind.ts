@@ -9,6 +9,7 @@ import { fingerprint, rewindMark, voidLabel, writeLabel } from "./copy-label.ts"
 import { linkedVolumes, requireSpace, setAsideWithin } from "./data-volumes.ts";
 import { describeDivergence } from "./diverged-wal.ts";
 import { removeRewindMark, runVisibly } from "./job-tools.ts";
+import { archiveBeforeRewind, dropCopiedMarks } from "./leftover-wal.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { noteSetAside } from "./set-aside.ts";
 import { bytesOf, segmentName } from "./wal-position.ts";
@@ -24,11 +25,15 @@ export async function rewind(
   const endangered = (): string[] => linkedVolumes(host.data).flatMap(setAsideWithin);
   if (endangered().length > 0) return false;
   await awaitCheckpoint(host, source, record.timeline);
-  if (!(await saveWal(host, record.timeline, fork, bytesOf(end)))) return false;
+  const size = BigInt((await host.controlData()).get("Bytes per WAL segment") ?? 0);
+  if (size === 0n) throw new Error(`pg_controldata cannot read ${host.data}`);
+  await archiveBeforeRewind(host, bytesOf(fork), size);
+  if (!(await saveWal(host, record.timeline, { fork, end }, size))) return false;
   const isRewound = await succeeds(() => runRewind(host, source));
   // These are copies of the primary's.
   for (const path of endangered()) host.owner.act(() => rmSync(path, { recursive: true }));
   if (!isRewound) return false;
+  dropCopiedMarks(host);
   host.owner.touch(`${host.data}/standby.signal`);
   writeLabel(host, host.data, record);
   removeRewindMark(host);
@@ -55,14 +60,12 @@ async function awaitCheckpoint(
 async function saveWal(
   host: PostgresqlHost,
   timeline: number,
-  fork: Position,
-  to: bigint,
+  { fork, end }: Readonly<Record<"fork" | "end", Position>>,
+  size: bigint,
 ): Promise<boolean> {
   const { data, owner } = host;
-  const from = bytesOf(fork);
+  const [from, to] = [bytesOf(fork), bytesOf(end)];
   const saved = `${data}.diverged-${timeline}-${from}`;
-  const size = BigInt((await host.controlData()).get("Bytes per WAL segment") ?? 0);
-  if (size === 0n) throw new Error(`pg_controldata cannot read ${data}`);
   const first = from - (from % size);
   const all = readdirSync(`${data}/pg_wal`);
   const needed: string[] = [];
