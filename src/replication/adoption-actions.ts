@@ -21,8 +21,13 @@ export function* adoptRunningPrimary(
   if (data.wasManaged || data.phase !== "original" || server.state !== "primary") return "refused";
   // Nothing is discarded before the server restarts.
   db.unlabelled = { ...data, unreplicated: undefined };
-  db.tell({ phase: "original", score: server.isStreaming ? SCORE.primary : SCORE.never });
+  db.tell({
+    phase: "original",
+    score: server.isStreaming && server.acceptsReplicas ? SCORE.primary : SCORE.never,
+  });
   yield* step("remember", "adopting");
+  // The cluster demotes it, and then adopts it like a stopped one.
+  if (!server.acceptsReplicas) return "waiting";
   const next = firstStep(db.group, db.own, db.settings, { isRunning: true });
   if (next.kind === "wait") offerFirst(db, next.problem);
   if (next.kind === "wait" && !(yield* isChosen(db))) return "waiting";

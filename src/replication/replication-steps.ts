@@ -39,6 +39,8 @@ export interface PrimaryState {
   readonly hasCurrentReplica: boolean;
   /** Also counts replicas that the cluster does not manage. */
   readonly isStreaming: boolean;
+  /** Other nodes could connect without a restart of this server. */
+  readonly acceptsReplicas: boolean;
   /** The last position that each other node has acknowledged. */
   readonly acknowledged: readonly Position[];
 }

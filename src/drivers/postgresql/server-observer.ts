@@ -57,7 +57,8 @@ const PRIMARY_QUERY = `SELECT ('x' || left(pg_walfile_name(pg_current_wal_lsn())
     || ':' || (pg_current_wal_flush_lsn() - '0/0'),
   (SELECT count(*) FROM pg_replication_slots WHERE starts_with(slot_name, 'paceline_') AND wal_status <> 'lost'),
   current_setting('synchronous_standby_names'),
-  (SELECT string_agg((restart_lsn - '0/0')::text, ' ') FROM pg_replication_slots WHERE starts_with(slot_name, 'paceline_'))`;
+  (SELECT string_agg((restart_lsn - '0/0')::text, ' ') FROM pg_replication_slots WHERE starts_with(slot_name, 'paceline_')),
+  current_setting('max_wal_senders') <> '0' AND current_setting('listen_addresses') !~ '^(localhost|127[.0-9]*|::1|[ ,])*$'`;
 
 const SAMPLE_CENTISECONDS = 300;
 
@@ -161,10 +162,11 @@ export class ServerObserver {
 
   /** A replica counts as current if it has flushed the WAL that existed 3 to 6 seconds ago. */
   async #observePrimary(): Promise<PrimaryState> {
-    const [[position = "", slots, standbyNames = "", kept = ""] = [], ...senders] = await this.sql([
-      PRIMARY_QUERY,
-      `SELECT application_name, coalesce(flush_lsn - '0/0', 0) FROM ${WAL_SENDERS} WHERE state = 'streaming'`,
-    ]);
+    const [[position = "", slots, standbyNames = "", kept = "", isReachable] = [], ...senders] =
+      await this.sql([
+        PRIMARY_QUERY,
+        `SELECT application_name, coalesce(flush_lsn - '0/0', 0) FROM ${WAL_SENDERS} WHERE state = 'streaming'`,
+      ]);
     const older = this.#sample("sample", bytesOf(position));
     // The name of a copy ends with its identifier.
     const currentReplicas = senders.flatMap(([name = "", flushed = ""]) =>
@@ -176,6 +178,7 @@ export class ServerObserver {
       position,
       hasCurrentReplica: currentReplicas.length > 0,
       isStreaming: senders.length > 0,
+      acceptsReplicas: isReachable === "t",
       acknowledged: kept.match(/\d+/g)?.map((bytes) => `${timelineOf(position)}:${bytes}`) ?? [],
     };
   }

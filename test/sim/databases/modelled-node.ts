@@ -140,6 +140,7 @@ export class ModelledNode {
           position,
           hasCurrentReplica: [...acknowledged.keys()].some(isCurrent),
           isStreaming: acknowledged.size > 0,
+          acceptsReplicas: true,
           acknowledged: [...acknowledged.values()].map((index) => `${applied.timeline}:${index}`),
         };
       },
