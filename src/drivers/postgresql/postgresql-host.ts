@@ -17,6 +17,13 @@ export interface Postmaster {
 
 export type Rows = readonly (readonly string[])[];
 
+let reloads = 0;
+
+/** The number of reloads that this process has ordered, in any call. */
+export function reloadCount(): number {
+  return reloads;
+}
+
 export const QUERY_MS: Millis = 3_000;
 
 /** Overrides the settings that would break the driver's queries. `synchronous_commit` stays visible for the monitor. */
@@ -96,6 +103,7 @@ export class PostgresqlHost {
   }
 
   reload(): void {
+    reloads++;
     const server = this.postmaster();
     try {
       if (server?.status) process.kill(server.pid, "SIGHUP");

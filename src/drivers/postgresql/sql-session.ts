@@ -7,6 +7,7 @@ import {
   type Postmaster,
   QUERY_MS,
   type Rows,
+  reloadCount,
   SESSION_OPTIONS,
 } from "./postgresql-host.ts";
 
@@ -15,6 +16,8 @@ const AS_TEXT = { getTypeParser: () => (text: string) => text } as pg.CustomType
 
 const GSSENC_REQUEST = Buffer.from([0, 0, 0, 8, 4, 210, 22, 48]);
 
+/** A hung postmaster is noticed this much later. */
+const KNOCK_MS: Millis = 2_500;
 /** A promotion needs a new login, so an old session must not hide for long that logins are refused. */
 const RENEWAL_MS: Millis = 10_000;
 const RENEWAL_WAIT_MS: Millis = 1_000;
@@ -47,6 +50,8 @@ export class SqlSession {
   /** The server process and its role. */
   #peer = "";
   #renewAt = 0;
+  #knockAt = 0;
+  #knockedReloads = 0;
   #login: Login | undefined;
   #waitingSince: number | undefined;
 
@@ -56,7 +61,7 @@ export class SqlSession {
 
   /** Makes the next query test a new login. */
   expire(): void {
-    this.#renewAt = 0;
+    this.#renewAt = this.#knockAt = 0;
   }
 
   /** Runs each statement in its own transaction, and returns the rows of all. A timeout disconnects. */
@@ -73,8 +78,8 @@ export class SqlSession {
     // A smart shutdown waits for every session.
     if (this.#peer !== peer || server.status === "stopping") this.#close();
     this.#peer = peer;
-    if (!server.host.startsWith("@")) await knock(server);
     if (this.#connection?.socket.destroyed) this.#replace(undefined);
+    if (!server.host.startsWith("@")) await this.#knockIfDue(server);
     if (this.#connection === undefined || performance.now() >= this.#renewAt)
       await this.#renew(host, server, isStandby);
     // libpq also knows the owner's password file, certificates and abstract sockets.
@@ -85,6 +90,17 @@ export class SqlSession {
     const isHarmless = (error: unknown): boolean =>
       isLockTimeout(error) && !statements.includes("BEGIN");
     return await orDisconnect(socket, timeoutMs, runEach(client, statements), isHarmless);
+  }
+
+  /** Each knock forks a backend, so a recent one suffices for an open session, unless a SIGHUP was sent since. */
+  async #knockIfDue(server: Postmaster): Promise<void> {
+    const isRoutine = server.status === "ready" && this.#connection !== undefined;
+    const reloads = reloadCount();
+    if (isRoutine && reloads === this.#knockedReloads && performance.now() < this.#knockAt) return;
+    this.#knockAt = 0;
+    await knock(server);
+    this.#knockedReloads = reloads;
+    this.#knockAt = performance.now() + KNOCK_MS;
   }
 
   /**
