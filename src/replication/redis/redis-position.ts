@@ -131,7 +131,9 @@ function* findRecordedPosition(db: RedisInstance): RedisProcedure<OwnPosition> {
   const continued = yield* continuedRuns(db, note);
   const runs = continued ?? [server.run];
   // A full synchronization that fails while loading leaves the old offset without the data.
-  if (server.keys === 0 && (server.upstream?.offset ?? 0) < server.offset)
+  // Redis 8 also restores an offset from the append-only file, but under a new replication ID.
+  const hasOwnOffset = !server.files.isAppendOnly || db.record.histories.includes(server.history);
+  if (hasOwnOffset && server.keys === 0 && (server.upstream?.offset ?? 0) < server.offset)
     return { standing: "outside", runs };
   const { history, offset } = yield* locate(db, note, continued !== undefined);
   const position = { history, offset, runs };

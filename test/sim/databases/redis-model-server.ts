@@ -38,7 +38,7 @@ export class RedisModel {
   readonly downstreams = new Set<Connection>();
   data: Data;
   history: string;
-  offset = 0;
+  offset: number;
   fork: Fork | undefined;
   hasBacklog = false;
   isPrimary = false;
@@ -57,6 +57,8 @@ export class RedisModel {
     this.#newId = newId;
     this.run = newId();
     this.history = newId();
+    // Redis 8 restores an offset, but cannot resume from it.
+    this.offset = data?.index ?? 0;
   }
 
   write(keys: number): void {
@@ -142,7 +144,7 @@ export class RedisModel {
             user: this.user,
             state,
             silentSeconds: secondsOf(link),
-            offset: this.offset,
+            offset: this.hasBacklog ? this.offset : 0,
           },
       downstreams: downstreams.map((each) => ({
         host: "",
