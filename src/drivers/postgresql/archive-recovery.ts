@@ -27,6 +27,7 @@ import {
 import { RestoredArchive } from "./restored-archive.ts";
 import { addPlaceholders, noteUsedTimeline } from "./timeline-choice.ts";
 import { historyName } from "./timeline-history.ts";
+import { markBackupArchived } from "./wal-archive.ts";
 
 const MARK = "paceline.recovering";
 /** Names the generation for which the job has ended, because backup_label can outlast it. */
@@ -50,6 +51,7 @@ export async function recover(host: PostgresqlHost, record: DatabaseRecord): Pro
   await host.end("immediate");
   const settings = readRecoverySettings(host);
   const state = stateOf(host);
+  if (host.dataHas("backup_label")) markBackupArchived(host, host.data);
   const hasArchive = settings.command !== undefined;
   // As in PostgreSQL, a backup without a signal file is not recovered beyond its own end.
   const isRequested =

@@ -20,7 +20,8 @@ import { announce } from "./job-notices.ts";
 import { moveIntoPlace, prepareDirectory, runVisibly } from "./job-tools.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { slotOf } from "./replication-names.ts";
-import { describeSource, SEGMENT_NAME } from "./timeline-history.ts";
+import { describeSource } from "./timeline-history.ts";
+import { markBackupArchived } from "./wal-archive.ts";
 
 export async function copy(
   host: PostgresqlHost,
@@ -98,9 +99,7 @@ async function takeBaseBackup(
       ({ path, pathOnSource }) => `-T${escaped(pathOnSource)}=${escaped(path)}/${STAGING}`,
     ),
   ]);
-  // The last segment can lack this mark. After a promotion it would be archived again, which many commands refuse.
-  for (const name of namesIn(`${temporary}/pg_wal`).filter((each) => SEGMENT_NAME.test(each)))
-    host.owner.touch(`${temporary}/pg_wal/archive_status/${name}.done`);
+  markBackupArchived(host, temporary);
 }
 
 function volumesOf({ wal, tablespaces }: CopyPlan): Volume[] {

@@ -1,10 +1,11 @@
 /* Runs a user's restore_command as PostgreSQL would. */
-import { closeSync, existsSync, openSync, readSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readSync, rmSync } from "node:fs";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Millis } from "../../core/units.ts";
 import { OutputTail } from "../../io/process/process-output.ts";
 import { runProgram } from "../../io/process/run-program.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
+import { SEGMENT_NAME } from "./timeline-history.ts";
 
 /** Relative to the data directory, which pgBackRest checks against its own settings. */
 const TARGET = "pg_wal/PACELINE_FETCHED";
@@ -57,6 +58,19 @@ export async function fetchFile(
   const lines = output.text().trim().split("\n");
   const message = lines.find((line) => line.includes("ERROR")) ?? lines.at(-1)!;
   return { head, code, message: message.trim().replaceAll(" | ", " ") };
+}
+
+/**
+ * The source of a backup archives its segments, but pg_basebackup may not mark the last one. After a promotion
+ * it would be archived again, which many commands refuse.
+ */
+export function markBackupArchived({ owner }: PostgresqlHost, directory: string): void {
+  const status = `${directory}/pg_wal/archive_status`;
+  owner.act(() => mkdirSync(status, { recursive: true }));
+  for (const name of readdirSync(`${directory}/pg_wal`)) {
+    if (SEGMENT_NAME.test(name) && !existsSync(`${status}/${name}.ready`))
+      owner.touch(`${status}/${name}.done`);
+  }
 }
 
 export function readHead(path: string): Buffer {
