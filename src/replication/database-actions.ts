@@ -170,10 +170,9 @@ function* noteHandOver(db: DatabaseInstance): Procedure {
   )
     return;
   const isProtected =
+    record.mode === "sync" &&
     !(yield* isMarked("unprotected")) &&
-    (server.state === "primary"
-      ? yield* step("isLimitedTo", record.members)
-      : record.mode === "sync");
+    (server.state !== "primary" || (yield* step("isLimitedTo", record.members)));
   if (!isProtected) yield* step("remember", "handing-over", "unprotected");
   else if (server.state === "primary" && server.hasCurrentReplica)
     yield* step("remember", "handing-over");

@@ -82,8 +82,10 @@ async function statusAfterStart(
   }
 }
 
-function dataOf(offer: string): string | undefined {
-  return offer.split(" ").at(-1);
+/** Whether only the serial of `KIND SERIAL COPY` differs. Any other change may put more data at stake. */
+export function isRenewal(offer: string, latest: string): boolean {
+  const withoutSerial = (each: string): string => each.replace(/^(\w+) \d{1,11} /, "$1 ");
+  return latest !== offer && withoutSerial(latest) === withoutSerial(offer);
 }
 
 /** Returns false if the agent learns of a newer copy in the meantime, and changes its offer to one that is not allowed. */
@@ -110,7 +112,7 @@ async function answer(
     const latest = await read(`paceline-choice-${resource}`);
     if ((await read(chosen.name)) === "done") isAccepted = true;
     else if (!isAllowed(latest ?? offer)) isAccepted = false;
-    else if (latest !== null && latest !== answered && dataOf(latest) === dataOf(offer)) {
+    else if (latest !== null && isRenewal(answered, latest)) {
       // A failed election renews the offer.
       answered = latest;
       await accept(latest);

@@ -97,6 +97,17 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     expect(db.primary!.name).toBe(primary.name);
   });
 
+  test("a demotion during a change to sync keeps the earlier commits", () => {
+    const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
+    cut(...replicas);
+    db.runFor(10_000);
+    // The setting is in force before the record says so.
+    primary.server!.allowed = db.recorded.members;
+    db.call(primary, "demote");
+    db.runFor(2_000);
+    expect(failOver(replicas[0])).toBe(primary.name);
+  });
+
   test("never-confirm and never-promote are obeyed", () => {
     const { db, primary } = running({ neverConfirm: ["node3"], neverPromote: ["node1"] });
     expect(primary.name).toBe("node2");
