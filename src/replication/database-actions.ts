@@ -39,6 +39,9 @@ const PATIENCE_MS: Readonly<Record<UnansweredState["cause"], Millis>> = {
   locked: Number.POSITIVE_INFINITY,
 };
 
+/** How long a demotion tries to record the end of the log. The DC promotes nobody meanwhile. */
+const RECORDING_MS = { protected: 5_000, unprotected: 60_000 } as const;
+
 const LOCK_REMEDY = "end the transaction that locks a system catalog on the primary";
 
 export function* runAction(db: DatabaseInstance, action: DatabaseAction): Procedure<ActionResult> {
@@ -48,9 +51,10 @@ export function* runAction(db: DatabaseInstance, action: DatabaseAction): Proced
       return yield* monitor(db);
     case "promote":
       return yield* promote(db);
-    case "demote":
-      if (yield* handOver(db)) return SUCCESS;
-      return { code: OCF.genericError, reason: "the server's processes do not exit" };
+    case "demote": {
+      const reason = yield* handOver(db);
+      return reason === undefined ? SUCCESS : { code: OCF.genericError, reason };
+    }
     case "start":
     case "post-promote":
       yield* db.observe();
@@ -140,8 +144,8 @@ function* promote(db: DatabaseInstance): Procedure<ActionResult> {
     : { code: OCF.genericError, reason: `not promoted: ${refusal}` };
 }
 
-/** Returns false if the server could not be stopped. */
-function* handOver(db: DatabaseInstance): Procedure<boolean> {
+/** Returns the reason for a failure. */
+function* handOver(db: DatabaseInstance): Procedure<string | undefined> {
   const state = yield* db.observe();
   const isDeposed = (yield* db.load()) && db.label !== undefined && !db.isRecordedPrimary;
   yield* noteHandOver(db);
@@ -151,14 +155,16 @@ function* handOver(db: DatabaseInstance): Procedure<boolean> {
     state === "primary" || state === "unanswered" || (state === "down" && needsWholeLog);
   if (!mayBePrimary && !(yield* isMarked("promoted"))) {
     yield* reconcile(db);
-    return true;
+    return undefined;
   }
-  if (!(yield* db.shutDown(isDeposed ? "immediate" : "fast"))) return false;
-  if (db.isRecordedPrimary && needsWholeLog) yield* raiseFloorToEnd(db);
+  if (!(yield* db.shutDown(isDeposed ? "immediate" : "fast")))
+    return "the server's processes do not exit";
+  if (needsWholeLog && !(yield* raiseFloorToEnd(db)))
+    return `the end of the ${db.engine.logName} could not be recorded, so a successor may lack the latest commits`;
   yield* step("forget", "handing-over");
   if (db.isRecordedPrimary) yield* returnAsVoter(db);
   yield* db.publish();
-  return true;
+  return undefined;
 }
 
 /** Without a current replica, the end of the log is unconfirmed only if every commit waited for a member. */
@@ -170,6 +176,7 @@ function* noteHandOver(db: DatabaseInstance): Procedure {
   )
     return;
   const isProtected =
+    db.isRecordedPrimary &&
     record.mode === "sync" &&
     !(yield* isMarked("unprotected")) &&
     (server.state !== "primary" || (yield* step("isLimitedTo", record.members)));
@@ -181,17 +188,19 @@ function* noteHandOver(db: DatabaseInstance): Procedure {
 
 /**
  * A fast shutdown sends the whole log to the replicas. The floor makes the successor prove that it has arrived.
- * If the end of an unprotected log is unknown, the election needs this copy.
+ * If the end of an unprotected log is unknown, the election needs this copy. Returns false if commits stay at risk.
  */
-function* raiseFloorToEnd(db: DatabaseInstance): Procedure {
-  if (db.record.floor === undefined) return;
-  const floor = yield* step("finalPosition", db.record.timeline);
-  if (floor === undefined && (yield* step("recall", "handing-over")) !== "unprotected") return;
-  yield* within(5_000, function* () {
+function* raiseFloorToEnd(db: DatabaseInstance): Procedure<boolean> {
+  const isProtected = (yield* step("recall", "handing-over")) !== "unprotected";
+  const limitMs = isProtected ? RECORDING_MS.protected : RECORDING_MS.unprotected;
+  const isRecorded = yield* within(limitMs, function* () {
     if (!(yield* db.load())) return false;
     if (!db.isRecordedPrimary || db.record.floor === undefined) return true;
+    const floor = yield* step("finalPosition", db.record.timeline);
+    if (floor === undefined && isProtected) return true;
     return yield* db.change({ floor, state: "election", epoch: yield* step("randomHex", 8) });
   });
+  return isRecorded || isProtected;
 }
 
 /** Waits for the server only if the election needs its vote. */

@@ -97,6 +97,24 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     expect(db.primary!.name).toBe(primary.name);
   });
 
+  test.each(["changed", "read"])(
+    "the demotion of an async primary waits while the record cannot be %s",
+    (access) => {
+      const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
+      cut(...replicas);
+      db.runFor(5_000);
+      const { record } = primary.steps;
+      primary.steps.record = (request) =>
+        access === "read" || request.swap ? undefined : record(request);
+      db.call(primary, "demote");
+      db.runFor(30_000);
+      primary.steps.record = record;
+      db.runFor(2_000);
+      expect(failOver(replicas[0])).toBe(primary.name);
+      expect(recovers(db)).toBe(true);
+    },
+  );
+
   test("a demotion during a change to sync keeps the earlier commits", () => {
     const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
     cut(...replicas);
