@@ -7,10 +7,10 @@ import { tryKill } from "../../src/tools/lab/process-tree.ts";
 import { patroni } from "../bench/postgresql/patroni.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { asOwner } from "./postgresql-archive.ts";
 import {
   DATA,
   DEBIAN_PROGRAMS,
-  onHost,
   PostgresqlLab,
   pathOn,
   serverPid,
@@ -22,10 +22,6 @@ import {
 
 const HOME = "/var/lib/postgresql";
 const START = `${DEBIAN_PROGRAMS}/pg_ctl -D ${DATA} -l ${HOME}/log start`;
-
-async function asOwner(node: LabNode, ...commands: string[]): Promise<void> {
-  for (const command of commands) await succeed(onHost(node, `runuser -u postgres -- ${command}`));
-}
 
 async function startPrimary(node: LabNode): Promise<void> {
   await asOwner(

@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { asOwner } from "./postgresql-archive.ts";
 import {
   CREATE,
   DATA,
@@ -24,10 +25,6 @@ const STOCK_AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
 const HOME = "/var/lib/postgresql";
 const CONFIG = "/etc/postgresql/15/main/postgresql.conf";
 const CONTROL = "pg_ctlcluster --skip-systemctl-redirect 15 main";
-
-async function asOwner(node: LabNode, ...commands: string[]): Promise<void> {
-  for (const command of commands) await succeed(onHost(node, `runuser -u postgres -- ${command}`));
-}
 
 async function apply(node: LabNode, text: string): Promise<void> {
   const file = `${node.directory}/next.yaml`;

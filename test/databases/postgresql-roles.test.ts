@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { answers } from "./postgresql-changes.ts";
 import {
   DEBIAN_PROGRAMS,
   keysOn,
@@ -56,6 +57,23 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     const pids = rest.map(serverPid);
     await edit(primary, "[node1, node2, node3]", `[${rest.map(({ name }) => name)}]`);
     await db.verify("second", rest);
+    expect(rest.map(serverPid)).toEqual(pids);
+    expect(await primary.hasFailure()).toBe(false);
+  });
+
+  test("restarts no server when a replica's node is removed", async () => {
+    const db = new PostgresqlLab("nodes: [node1, node2, node3]");
+    db.start();
+    const primary = await db.verify("first");
+    const [replica, removed] = db.others(primary);
+    const rest = [primary, replica];
+    const pids = rest.map(serverPid);
+    await removed.stop();
+    await db.verify("second", rest);
+    await succeed(primary.paceline("node", "remove", removed.name, "--yes"));
+    const slots = "select slot_name from pg_replication_slots";
+    await answers(db, [primary], slots, `paceline_${replica.name}`);
+    expect((await db.verify("third", rest)).name).toBe(primary.name);
     expect(rest.map(serverPid)).toEqual(pids);
     expect(await primary.hasFailure()).toBe(false);
   });
