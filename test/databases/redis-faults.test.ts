@@ -95,10 +95,16 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server"))("Redis", { timeout: 
   });
 
   test("does not trust a primary whose append-only file is gone, although its note is left", async () => {
-    const [primary] = await begin("");
+    const [primary, behind, ahead] = await begin("");
+    const heal = await cutReplication(behind);
+    await cluster.write();
     await Promise.all(cluster.lab.nodes.map((node) => node.crash()));
     rmSync(primary.host!.pathOf("/var/lib/redis/appendonlydir"), { recursive: true });
+    await heal();
     cluster.start();
+    await cluster.expectNoPrimary(ahead, "cannot be compared");
+    expect((await ahead.paceline("resource", "choose-data", "cache", ahead.name)).code).toBe(2);
+    await command(ahead, `resource choose-data cache ${ahead.name} --accept-loss`);
     await cluster.expectAllWrites();
   });
 

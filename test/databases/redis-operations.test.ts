@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { identify } from "../../src/drivers/common/runtime-files.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ADDRESS } from "./database-lab.ts";
@@ -175,6 +176,44 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
       expect((await replicating(cluster)).name).toBe(chosen.name);
       for (const node of cluster.lab.nodes) expect(await cli(node, "GET by-hand")).toBe("1");
     });
+
+    test.each(["SHUTDOWN", "the agent"])(
+      "keeps its writes if %s stops it before any monitor",
+      async (by) => {
+        const cluster = await RedisLab.prepare();
+        const [primary, stray] = await cluster.begin();
+        await command(primary, "resource maintenance cache --wait");
+        expect(await cli(stray, "REPLICAOF NO ONE\nSET by-hand 1")).toBe("OK\nOK");
+        const pid = serverPid(stray);
+        if (by === "SHUTDOWN") await cli(stray, "SHUTDOWN");
+        else {
+          const variables = [
+            `HA_RSCTMP=${stray.agentRunDir}`,
+            "OCF_RESOURCE_INSTANCE=cache-server",
+          ];
+          const agent = `${ROOT}/agents/redis`;
+          await stray.exec(
+            "nsenter",
+            "--mount",
+            `--target=${pid}`,
+            "env",
+            "PACELINE_GUARDIAN=1",
+            ...variables,
+            agent,
+            "stop",
+          );
+        }
+        await cluster.until("it has exited", async () => !identify(pid));
+        await command(primary, "resource manage cache");
+        await cluster.untilStatus(primary, `Redis on ${stray.name} was promoted or redirected`);
+        await command(primary, `resource choose-data cache ${stray.name} --accept-loss`);
+        await cluster.until(
+          "it is copied",
+          async () => (await cli(primary, "GET by-hand")) === "1",
+        );
+        await cluster.expectAllWrites();
+      },
+    );
 
     test("keeps its writes beside a live primary until the operator chooses", async () => {
       const cluster = await RedisLab.prepare();

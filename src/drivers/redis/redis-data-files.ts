@@ -21,6 +21,7 @@ import type { RedisObserver } from "./redis-observer.ts";
 /** Overwriting one sector is atomic, and works on a full disk. */
 const NOTE_BYTES = 512;
 const MANIFEST_BYTES = 4_096;
+const SNAPSHOT_FIELDS_BYTES = 1_024;
 /** The header of a snapshot can hold scripts and functions. */
 const SNAPSHOT_HEAD_BYTES = 16 * 2 ** 20;
 
@@ -29,6 +30,7 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
   const { owner, settings } = host;
   const directory = (): string => server.facts.setting("dir");
   const notePath = (resource: string): string => join(directory(), `paceline-${resource}.position`);
+  const snapshotPath = (): string => join(directory(), server.facts.setting("dbfilename"));
   const divergencePath = (): string => join(directory(), "paceline.diverged");
   /** Returns undefined on any failure. */
   const attempt = <Result>(work: () => Result): Result | undefined => {
@@ -73,10 +75,18 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
         }),
       ),
     findSnapshot() {
-      const path = join(directory(), server.facts.setting("dbfilename"));
+      const path = snapshotPath();
       // The opcodes SELECTDB and RESIZEDB precede the first key.
       return /\xfe.\xfb/s.test(headOf(path, SNAPSHOT_HEAD_BYTES)) ? path : undefined;
     },
+    historySavedSinceNote: () =>
+      attempt(() => {
+        if (statSync(snapshotPath()).mtimeMs <= statSync(notePath(settings.resource)).mtimeMs)
+          return undefined;
+        // The value follows its length, 40. The offset 0 belongs to the snapshot that begins a backlog.
+        const fields = /\xfa.repl-id\(([0-9a-f]{12})[0-9a-f]{28}\xfa.repl-offset(?!\xc0\0)/s;
+        return fields.exec(readHead(snapshotPath(), SNAPSHOT_FIELDS_BYTES))?.[1];
+      }),
   };
 }
 

@@ -4,8 +4,9 @@
  */
 import { BLANK, unlessBlank } from "../database-record.ts";
 import type { RedisInstance } from "./redis-instance.ts";
+import { readNote } from "./redis-note.ts";
 import { type HistoryId, isReplicationUser } from "./redis-record.ts";
-import { type Fork, isMarked, type RedisProcedure, step } from "./redis-steps.ts";
+import { type Fork, isMarked, type RedisProcedure, type RedisServer, step } from "./redis-steps.ts";
 
 /** Written `STANDING HISTORY FORK-HISTORY FORK-OFFSET`. */
 export interface Divergence {
@@ -14,16 +15,33 @@ export interface Divergence {
   readonly fork: Fork | undefined;
 }
 
-/** Call this before the server is detached, which destroys the evidence. Returns false if it cannot be noted. */
+/**
+ * Call this before the server is detached, which destroys the evidence. Returns false if it cannot be noted.
+ * agents/lib/bash/redis-note does the same for a stop.
+ */
 export function* noteDivergence(db: RedisInstance): RedisProcedure<boolean> {
-  const { history, offset, fork, upstream, hasBacklog, keys } = db.server;
-  const isRedirected = upstream?.host !== undefined && !isReplicationUser(upstream.user);
-  if (upstream !== undefined && !(isRedirected && hasBacklog)) return true;
-  const hasWrites = hasBacklog ? offset !== fork?.offset : keys > 0;
-  if (!hasWrites || db.record.histories.includes(history)) return true;
+  const found = db.isDetached ? yield* savedDivergence(db) : runningDivergence(db.server);
+  if (found === undefined || db.record.histories.includes(found.history)) return true;
   if ((yield* isMarked("unrecorded")) || (yield* step("readDivergence")) !== "") return true;
-  const fields = [isRedirected ? "redirected" : "promoted", history, fork?.history, fork?.offset];
+  const fields = [found.standing, found.history, found.fork?.history, found.fork?.offset];
   return yield* step("writeDivergence", fields.map((each) => each ?? BLANK).join(" "));
+}
+
+function runningDivergence(server: RedisServer): Divergence | undefined {
+  const { history, offset, fork, upstream, hasBacklog, keys } = server;
+  if (upstream !== undefined && (isReplicationUser(upstream.user) || !hasBacklog)) return undefined;
+  const hasWrites = hasBacklog ? offset !== fork?.offset : keys > 0;
+  return hasWrites ? { standing: upstream ? "redirected" : "promoted", history, fork } : undefined;
+}
+
+/** A server that ended before a monitor saw it may have saved its replication ID, as at a shutdown in maintenance. */
+function* savedDivergence(db: RedisInstance): RedisProcedure<Divergence | undefined> {
+  const { runs, history: noted = "", offset } = yield* readNote(db);
+  // Any other note is from a stop or a promotion by the agent.
+  const hasEndedUnseen = runs.length === 1 && runs[0] !== db.server.run && offset === undefined;
+  if (!hasEndedUnseen || !db.record.histories.includes(noted)) return undefined;
+  const history = yield* step("historySavedSinceNote");
+  return history === undefined ? undefined : { standing: "promoted", history, fork: undefined };
 }
 
 /** Undefined unless the copy must be kept. Without a record, the first election compares all copies anyway. */

@@ -98,9 +98,10 @@ function electLastPrimary(group: RedisGroup): string[] | undefined {
     const report = reportOf(group, node);
     return report?.phase === "attached" && report.run === run;
   });
-  return !isVoteDue && voteOf(group, primary.node)?.standing === "synced"
-    ? [primary.node]
-    : undefined;
+  // An intact one fails rule 4 if its promotion was recorded only after it had given up.
+  const standing = voteOf(group, primary.node)?.standing;
+  const isComplete = standing === "synced" || standing === "intact";
+  return isComplete && !isVoteDue ? [primary.node] : undefined;
 }
 
 /** Rule 6. */
@@ -128,19 +129,35 @@ function electNewest(group: RedisGroup, wasReplicated: boolean): ElectionResult 
   const isDoubtful = winner.keys === 0 && winner.standing !== "intact";
   if (isDoubtful && holders.some((each) => ageOf(group, each) === FOREIGN))
     return leaveToOperator(group, [winner, ...holders], wasReplicated);
+  const rivals = ballots.filter((each) => each !== winner && mayBeAhead(group, each, winner));
+  if (rivals.length > 0) return leaveToOperator(group, [winner, ...rivals], true);
   return { elected: newest.map(({ node }) => node) };
+}
+
+/** Whether a copy may have confirmed writes that the winner lacks. An append-only file has no offset after a crash. */
+function mayBeAhead(group: RedisGroup, copy: Ballot, winner: Ballot): boolean {
+  const { record } = group;
+  const age = ageOf(group, copy);
+  if (age === 0) return false;
+  if (winner.node === record.primary.node && winner.standing === "crashed")
+    return winner.offset === undefined && copy.standing === "intact";
+  // A note may be missing or lag behind its files. Beside a note, files without a history are an early snapshot.
+  if (recordedRun(record, copy.node) !== undefined && copy.offset === undefined)
+    return age > FOREIGN || copy.standing === "outside";
+  if (age < ageOf(group, winner)) return false;
+  return winner.offset === undefined || winner.offset < (copy.offset ?? record.floor);
 }
 
 function leaveToOperator(
   group: RedisGroup,
   holders: readonly Ballot[],
-  wasReplicated: boolean,
+  mayLoseWrites: boolean,
 ): ElectionResult {
   const own = voteOf(group, group.self);
   const isBehind = ballotsOf(group).some(
     ({ history, offset = 0 }) => history === own?.history && offset > (own?.offset ?? offset),
   );
-  const choice = isBehind || wasReplicated ? "loss" : "first";
+  const choice = isBehind || mayLoseWrites ? "loss" : "first";
   const names = holders.map(({ node, keys }) => `${node} (${keys} keys)`).join(", ");
   const obstacle = `no node is promoted, because the data on ${names} cannot be compared | name the copy that replaces the others: ${chooseCommand(group)}${choice === "loss" ? " --accept-loss" : ""}`;
   return {

@@ -12,8 +12,10 @@
  *    alive changes the record to get its replicas back.
  * 4. If the last primary or all members report intact, nothing more can be confirmed. The highest offset of the
  *    latest history then has every confirmed write, provided it reaches the floor.
- * 5. Otherwise, a last primary that synced every write to disk has them all.
- * 6. Otherwise there is no proof. The newest copy wins, but only once every node has reported.
+ * 5. Otherwise, a last primary that is intact, or that synced every write to disk, has them all.
+ * 6. Otherwise there is no proof. Once every node has reported, the newest copy wins if no other can have a confirmed
+ *    write that it lacks. If all have crashed, the last primary's files win, and lack only what it had not synced.
+ *    In any other case the operator chooses.
  * 7. A copy with writes from outside the record, as after a promotion by hand, is not overwritten until the record
  *    names their history. It is promoted if it provably has all confirmed writes. Otherwise the operator chooses.
  *

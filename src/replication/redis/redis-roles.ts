@@ -100,7 +100,10 @@ function* handOver(db: RedisInstance): RedisProcedure {
   });
   const isLoaded = yield* db.load();
   if (isLoaded || !(yield* isMarked("promoted"))) yield* noteDivergence(db);
-  if (isLoaded && isRecordedPrimary(db) && !hasSuccessor()) yield* db.change(db.record);
+  if (hasSuccessor()) return;
+  yield* within(db.settings.timeoutMs / 2, function* () {
+    return (yield* db.load()) && (!isRecordedPrimary(db) || (yield* db.change(db.record)));
+  });
 }
 
 function* becomeReplica(db: RedisInstance): RedisProcedure<boolean> {

@@ -3,7 +3,8 @@ import { OCF } from "../../model/agents/exit-code.ts";
 import type { ActionResult } from "../database-actions.ts";
 import { within } from "../step-procedure.ts";
 import type { RedisInstance } from "./redis-instance.ts";
-import { disownLostFiles, hasAppendFile, readNote } from "./redis-position.ts";
+import { readNote } from "./redis-note.ts";
+import { disownLostFiles, hasAppendFile } from "./redis-position.ts";
 import { livePrimary } from "./redis-reports.ts";
 import { type RedisProcedure, step } from "./redis-steps.ts";
 

@@ -177,6 +177,8 @@ export interface RedisFileSteps {
   writeDivergence(text: string): boolean;
   /** The path of the snapshot, if it has keys. */
   findSnapshot(): string | undefined;
+  /** The history of the snapshot, if it has one and is newer than the note. */
+  historySavedSinceNote(): HistoryId | undefined;
 }
 
 export type RedisSteps = CommonSteps<RedisMark, RedisTimer> & RedisServerSteps & RedisFileSteps;

@@ -80,6 +80,7 @@ const HARMLESS: Record<string, Event> = {
   election: elect,
   "cut link": cut,
   "lost quorum": isolate,
+  snapshots: (db) => db.nodes.map((node) => node.save()),
   "stalled agent": (db, node) => db.stalled.add(node.name),
   "clean stop": (db, node) => db.end(node, "stop", db.random.next() < 0.5),
   "stray promotion": (db, node) => db.call(node, "promote"),
@@ -238,6 +239,63 @@ describe.each([1, 2, 3, 4, 5])("Redis with seed %i", (seed) => {
     db.runFor(20_000);
     expect(serves(db)).toBe(true);
     expect(includes(stray.server!.data, write)).toBe(true);
+  });
+
+  test("keeps the writes of a promotion by hand that was shut down before any monitor", () => {
+    const { db, replicas } = started(seed);
+    const [stray] = replicas;
+    stray.server!.promote();
+    stray.server!.write(1);
+    const write = stray.server!.data!;
+    stray.save();
+    db.end(stray, "crash");
+    db.runFor(20_000);
+    expect(includes(stray.server!.data, write)).toBe(true);
+    expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
+  });
+
+  test.each([
+    ["loses its files", "runs"],
+    ["loses its files", "crashes"],
+    ["loses unsynced writes", "runs"],
+  ])(
+    "asks the operator if the primary %s, a replica crashes, and a lagging one %s",
+    (loss, fate) => {
+      const { db, primary, replicas } = started(seed, 3, loss === "loses its files");
+      const [lagging, current] = replicas;
+      cut(db, lagging, primary);
+      db.runFor(3_000);
+      for (const node of fate === "runs" ? [primary, current] : db.nodes) db.end(node, "crash");
+      if (db.syncsAlways) primary.loseAppendFile();
+      expect(recovers(db)).toBe(false);
+      for (const { attributes } of replicas) {
+        expect(attributes["paceline-choice-db"]).toMatch(/^loss /);
+        expect(attributes["paceline-problem-db"]).toMatch(/cannot be compared.*--accept-loss/);
+      }
+    },
+  );
+
+  test("resumes on the last primary if all nodes lose power with appendfsync everysec", () => {
+    const { db, primary } = started(seed, 3, false);
+    db.runFor(20_000);
+    for (const node of db.nodes) db.end(node, "crash");
+    db.lastConfirmed = undefined;
+    expect(recovers(db)).toBe(true);
+    expect(db.primary).toBe(primary);
+  });
+
+  test("promotes no lagging replica after a demotion that had to wait for quorum", () => {
+    const { db, primary, replicas } = started(seed);
+    for (const node of replicas) cut(db, node, primary);
+    db.runFor(2_000);
+    isolate(db, primary);
+    db.call(primary, "demote");
+    db.runFor(10_000);
+    db.staleViews.clear();
+    db.runFor(2_000);
+    db.end(primary, "stop", false);
+    expect(serves(db)).toBe(false);
+    expect(recovers(db)).toBe(true);
   });
 
   test("gives no access to a replica while it cannot be recorded", () => {

@@ -10,6 +10,8 @@ interface Disk {
   checksum: number;
   note: string;
   divergence: string;
+  /** The history of a snapshot that is newer than the note. */
+  saved?: string | undefined;
 }
 
 /** A machine with its disk, and the steps of a driver on it. */
@@ -45,6 +47,11 @@ export class RedisModelNode {
       this.disk.checksum++;
     }
     this.#end();
+  }
+
+  save(): void {
+    this.disk.saved =
+      this.server?.offset && this.server.hasBacklog ? this.server.history : undefined;
   }
 
   /** As `stop` in agents/redis. */
@@ -133,12 +140,13 @@ export class RedisModelNode {
     return {
       readNotes: () => new Map([["db", this.disk.note]]),
       adoptNote: () => undefined,
-      writeNote: (note) => Boolean(Object.assign(this.disk, { note })),
+      writeNote: (note) => Boolean(Object.assign(this.disk, { note, saved: undefined })),
       checksumOf: (kind) => (kind === "aof" ? String(this.disk.checksum) : "none"),
       hasUsedAppendFile: () => this.disk.isUsed,
       readDivergence: () => this.disk.divergence,
       writeDivergence: (divergence) => Boolean(Object.assign(this.disk, { divergence })),
       findSnapshot: () => undefined,
+      historySavedSinceNote: () => this.disk.saved,
     } satisfies Partial<RedisSteps>;
   }
 }
