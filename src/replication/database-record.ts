@@ -13,7 +13,7 @@
  *    It records itself before it is promoted, so that only one candidate wins.
  * 5. A promotion raises the floor to the new timeline. Timelines therefore form a single chain.
  * 6. The record names copies, not nodes. An emptied, restored, rewound or replaced data directory is another
- *    copy, and cannot vote for its predecessor. So is a replica that was promoted by hand.
+ *    copy, and cannot vote for its predecessor. So is one on a timeline that was begun by hand.
  */
 import type { Position } from "./database-engine.ts";
 

@@ -1,5 +1,6 @@
 /* Elections and promotion (rules 3 and 4). */
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
+import { holdForeignTimeline } from "./forked-copy.ts";
 import { firstMembers } from "./member-choice.ts";
 import { actAsPrimary, openEpoch } from "./primary-actions.ts";
 import { ensurePassword } from "./replication-password.ts";
@@ -29,7 +30,8 @@ function* tryToVote(db: DatabaseInstance): Procedure<boolean> {
   db.tell({ phase: "starting" });
   if (state === "standby") yield* step("refreshSettings", db.group.peers);
   if (state === "standby" && (yield* db.detach())) {
-    db.tell({ phase: "voted", score: undefined, readable: undefined });
+    if (!(yield* holdForeignTimeline(db)))
+      db.tell({ phase: "voted", score: undefined, readable: undefined });
     yield* db.publish();
     return true;
   }
@@ -42,13 +44,14 @@ function* tryToVote(db: DatabaseInstance): Procedure<boolean> {
 export function* standForElection(db: DatabaseInstance): Procedure<string | undefined> {
   const { engine } = db;
   yield* db.awaitStart(30_000);
-  const state = yield* db.observe();
-  if (state === "primary") {
+  if ((yield* db.observe()) === "primary") {
     yield* actAsPrimary(db);
     return db.report.phase === "primary" ? undefined : "another node is the recorded primary";
   }
   if (!(yield* within(5_000, () => beginElection(db))))
     return "the record of the database cannot be changed";
+  yield* db.restartIfBlocked();
+  const { state } = db.server;
   if (db.label === undefined || state !== "standby" || !(yield* within(30_000, () => db.detach())))
     return "the local server is not ready";
   db.tell({ phase: "voted" });

@@ -1,9 +1,34 @@
-/* A replica that was promoted by hand. Its data stays in place until an operator chooses between it and the others. */
+/* A copy on a timeline that was begun by hand. Its data stays in place until an operator chooses between it and the others. */
 import { offerChoice } from "./data-actions.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import { holderOf } from "./replica-group.ts";
 import { type Procedure, step } from "./replication-steps.ts";
 import { isHeldForFork } from "./vote-count.ts";
+
+/**
+ * Finds a replica that has followed a promotion by hand, or a primary that was recovered to a point in time. The
+ * cluster would assign the number of their timeline again. Returns true if the action must not use this copy.
+ */
+export function* holdForeignTimeline(db: DatabaseInstance): Procedure<boolean> {
+  const { engine, record, position, label } = db;
+  const mayBePromoting = record.state === "election" && record.floor === undefined;
+  if (label === undefined || position === undefined || mayBePromoting) return false;
+  if (engine.timelineOf(position) <= record.timeline) return false;
+  yield* declareFork(db);
+  return true;
+}
+
+/** Does nothing if the record is stale. */
+export function* declareFork(db: DatabaseInstance): Procedure {
+  const { copy } = db.own;
+  db.tell({ phase: "starting" });
+  if (!(yield* db.confirm())) return;
+  // The cluster demotes a primary.
+  if ((yield* step("markForked", copy)) && db.server.state === "standby") yield* db.shutDown();
+  db.label = undefined;
+  db.forkedCopy = copy;
+  yield* holdFork(db);
+}
 
 export function* holdFork(db: DatabaseInstance): Procedure {
   const { resource, self } = db.settings;
@@ -15,11 +40,13 @@ export function* holdFork(db: DatabaseInstance): Procedure {
   db.tell({
     phase: "forked",
     score: SCORE.never,
-    problem: `this copy was promoted by hand, and may have commits that no other has | ${keep}; to set them aside: ${discard}`,
+    readable: "",
+    problem: `this copy was promoted by hand, or followed one that was, and may have commits that the others lack | ${keep}; to set them aside: ${discard}`,
   });
   const isRunning = db.server.state === "primary";
   if (isRunning) yield* step("allow", []);
-  if (isRunning || db.record.members.includes(db.own.copy)) yield* holdElections(db);
+  const isRecorded = [db.record.primary, ...db.record.members].includes(db.own.copy);
+  if (isRunning || isRecorded) yield* holdElections(db);
   yield* offerChoice(db);
 }
 

@@ -2,7 +2,7 @@
 import { adoptRunningPrimary } from "./adoption-actions.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import type { CopyId, DatabaseRecord } from "./database-record.ts";
-import { holdFork } from "./forked-copy.ts";
+import { holdForeignTimeline, holdFork } from "./forked-copy.ts";
 import { confirmersOf, maintainMembers, recordAndAllow } from "./member-changes.ts";
 import { checkSpace } from "./replica-reports.ts";
 import { loadPassword } from "./replication-password.ts";
@@ -29,6 +29,7 @@ export function* actAsPrimary(db: DatabaseInstance): Procedure {
       `the server runs as a primary, but is not the recorded primary | disable the ${db.engine.name} unit; the cluster demotes this server`,
     );
   }
+  if (yield* holdForeignTimeline(db)) return;
   yield* step("remember", "promoted");
   const score = db.mayBePromoted ? SCORE.primary : SCORE.lastResort;
   db.tell({ phase: "primary", score, readable: "primary" });

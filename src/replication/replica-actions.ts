@@ -3,7 +3,7 @@
 import { adoptReplica } from "./adoption-actions.ts";
 import { findFirstDatabase, offerChoice, reportJob, startJob } from "./data-actions.ts";
 import type { DatabaseInstance } from "./database-instance.ts";
-import { holdFork } from "./forked-copy.ts";
+import { declareFork, holdForeignTimeline, holdFork } from "./forked-copy.ts";
 import { findPrimary } from "./primary-source.ts";
 import { serveReinit } from "./reinit-request.ts";
 import type { Peer } from "./replica-group.ts";
@@ -49,6 +49,7 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
     if (db.server.state === "starting") yield* awaitRecovery(db);
     else if (db.server.state === "standby") yield* actAsStandby(db, db.server);
   }
+  if (db.forkedCopy !== undefined) return;
   const obstacle = electionObstacle(db.group);
   if (obstacle === undefined) return yield* setScore(db);
   db.report.problem ||= obstacleProblem(db.group, resource, obstacle);
@@ -111,6 +112,7 @@ function* awaitRecovery(db: DatabaseInstance): Procedure {
 }
 
 function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
+  if (yield* holdForeignTimeline(db)) return;
   // Reads continue through a failover.
   db.tell({ phase: "standby", readable: undefined });
   const failure = yield* step("refreshSettings", db.group.peers);
@@ -160,19 +162,23 @@ function* prepareToFollow(db: DatabaseInstance, source: Peer): Procedure<boolean
   const { timeline } = db.record;
   if (db.engine.timelineOf(db.position!) !== timeline && !(yield* db.detach())) return false;
   const end = db.position!;
-  if (db.engine.timelineOf(end) === timeline) return true;
-  if (db.engine.timelineOf(end) > timeline) {
-    db.tell({
-      problem: `the data is on a later timeline than the primary's | if it is not needed, move ${db.settings.dataDirectory} away`,
-    });
-    return false;
-  }
+  if (db.engine.timelineOf(end) === timeline)
+    return db.isMember || (yield* sharesTimeline(db, source));
+  if (yield* holdForeignTimeline(db)) return false;
   const check = yield* step("checkHistory", source, end, timeline);
   if (check.kind !== "trim") return yield* isReady(db, check);
   if (!(yield* db.confirm()) || !(yield* db.shutDown()) || !(yield* step("trimLog", end)))
     return false;
   yield* bringUp(db, START_WAIT_MS);
   return db.server.state === "standby";
+}
+
+/** While the node was absent, the cluster may have assigned the number of a timeline that was begun by hand. */
+function* sharesTimeline(db: DatabaseInstance, source: Peer): Procedure<boolean> {
+  const check = yield* step("checkOrigin", source, db.record.timeline);
+  if (check.kind !== "forked") return yield* isReady(db, check);
+  yield* declareFork(db);
+  return false;
 }
 
 /** Otherwise reports the problem, or starts the repair. */

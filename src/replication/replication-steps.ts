@@ -65,7 +65,7 @@ export interface CopyLabel {
   readonly timeline: number;
   /** A restored backup that must replay its archive before it can start as a standby. */
   readonly needsRecovery?: boolean;
-  /** A replica that somebody else has promoted. It may have commits that no other copy has. */
+  /** It is on a timeline that somebody else has begun, and may have commits that the others lack. */
   readonly isForked?: boolean;
 }
 
@@ -177,6 +177,8 @@ export interface StandbySteps {
   fetchFrom(source: Peer): boolean;
   /** Whether the primary's history contains a final position. */
   checkHistory(source: Peer, position: Position, timeline: number): StreamCheck;
+  /** Whether the local timeline began where the primary's of the same number did. */
+  checkOrigin(source: Peer, timeline: number): StreamCheck | { readonly kind: "forked" };
   /** For an attached standby that receives nothing. */
   checkStream(source: Peer, position: Position): StreamCheck;
   /** For a stopped server. */
@@ -213,6 +215,8 @@ export interface DataSteps {
   /** Makes the directory a new copy of a generation. Its promotion avoids the timelines up to `usedTimeline`. */
   writeLabel(generation: string, usedTimeline?: number): CopyId | undefined;
   voidLabel(): void;
+  /** Makes `isForked` true until the directory gets another label. */
+  markForked(copy: CopyId): boolean;
   /** Finding the end of the log can take seconds. */
   inspectData(position: "checkpoint" | "end"): UnlabelledData;
   startJob(job: Job, record: DatabaseRecord): void;

@@ -7,7 +7,10 @@ export function isVote(group: ReplicaGroup, peer: Peer): peer is Vote {
   if (!isInPhase(group, peer, "voted") || peer.position === undefined) return false;
   // Only an interrupted promotion of the recorded primary leads to an unrecorded timeline.
   const { engine, record } = group;
-  return engine.timelineOf(peer.position) <= record.timeline || peer.copy === record.primary;
+  return (
+    engine.timelineOf(peer.position) <= record.timeline ||
+    (peer.copy === record.primary && record.floor === undefined)
+  );
 }
 
 /** The highest vote, if it is proven to include every confirmed commit (rule 4). */
@@ -34,7 +37,7 @@ export function mostAdvanced({ engine }: ReplicaGroup, peers: readonly Peer[]): 
   );
 }
 
-const FORKED = "a replica was promoted by hand, and may have commits that the others lack";
+const FORKED = "a copy was promoted by hand, and may have commits that the others lack";
 
 /** A copy that was promoted by hand has raised the floor to its own timeline, which no other copy can reach. */
 export function isHeldForFork({ engine, record }: ReplicaGroup): boolean {

@@ -1,9 +1,13 @@
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { asOwner } from "./postgresql-archive.ts";
+import { answers, reports } from "./postgresql-changes.ts";
 import {
   DATA,
   DEBIAN_PROGRAMS,
+  insert,
   keysOn,
   onHost,
   PostgresqlLab,
@@ -13,8 +17,28 @@ import {
   TEST_MS,
 } from "./postgresql-lab.ts";
 
+const CONTROL = `${DEBIAN_PROGRAMS}/pg_ctl -D ${DATA}`;
+
 async function stopByHand(node: LabNode): Promise<void> {
-  await succeed(onHost(node, `runuser -u postgres -- ${DEBIAN_PROGRAMS}/pg_ctl -D ${DATA} stop`));
+  await asOwner(node, `${CONTROL} stop`);
+}
+
+/** In maintenance, recovers the primary in place to a point before the confirmed key `later`. */
+async function recoveredByHand() {
+  const db = new PostgresqlLab();
+  db.start();
+  const primary = await db.verify("first");
+  await asOwner(primary, `pg_basebackup -N -c fast -D ${DATA}.backup`);
+  expect(await insert(primary, "later")).toBe(true);
+  await succeed(primary.paceline("resource", "maintenance", "db", "--wait"));
+  await stopByHand(primary);
+  await asOwner(
+    primary,
+    `rm -r ${DATA}/pg_wal && cp -aT ${DATA}.backup ${DATA} && touch ${DATA}/recovery.signal`,
+    `${CONTROL} start -l ${DATA}.log -o '-c restore_command=false'`,
+  );
+  await answers(db, [primary], "select pg_is_in_recovery()", "f");
+  return { db, primary, replicas: db.others(primary) };
 }
 
 /** In maintenance, replaces the primary with a replica that then commits alone. */
@@ -55,7 +79,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     "continues with a replica that was promoted by hand and %s",
     async (state) => {
       const { db, primary, promoted } = await promotedByHand(state !== "still runs");
-      await db.problem(primary, "no node is promoted, because a replica was promoted by hand");
+      await db.problem(primary, "no node is promoted, because a copy was promoted by hand");
       await choose(db, promoted);
       expect((await db.verify("second")).name).toBe(promoted.name);
       expect(await keysOn(primary)).toContain("by-hand");
@@ -68,6 +92,29 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await db.verify("second");
     expect(await keysOn(promoted)).not.toContain("by-hand");
     await db.problem(primary, setAside(promoted, "replaced")[0]!.replace(/.*\//, ""));
+  });
+
+  test("asks before a primary that was recovered by hand replaces the replicas", async () => {
+    const { db, primary, replicas } = await recoveredByHand();
+    await succeed(primary.paceline("resource", "manage", "db"));
+    await db.problem(primary, "no node is promoted, because a copy was promoted by hand");
+    expect(await keysOn(replicas[0])).toContain("later");
+    await choose(db, primary);
+    await db.verify("second");
+    expect(await keysOn(replicas[0])).not.toContain("later");
+  });
+
+  test("keeps such a copy apart if a successor has taken the number of its timeline", async () => {
+    const { db, primary, replicas } = await recoveredByHand();
+    await primary.crash();
+    await formed(replicas);
+    await succeed(replicas[0].paceline("resource", "manage", "db"));
+    await db.verify("second", replicas);
+    primary.start();
+    await reports(db, primary, "this copy was promoted by hand");
+    await succeed(primary.paceline("resource", "reinit", "db", primary.name, "--accept-loss"));
+    await db.verify("third");
+    expect(await keysOn(primary)).toContain("later");
   });
 
   test("replaces a replica with `resource reinit`, but not the primary", async () => {

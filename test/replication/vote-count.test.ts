@@ -19,7 +19,6 @@ test.each([
   ["all members", { b: "3:200", c: "3:1000" }, "c"],
   ["the primary alone", { a: "3:200" }, "a"],
   ["a replica that is ahead of the members", { b: "3:200", c: "3:200", d: "3:201" }, "d"],
-  ["an interrupted promotion of the primary", { a: "4:10", b: "3:200" }, "a"],
   ["positions beyond 2^53", { b: "3:9007199254740992", c: "3:9007199254740993" }, "c"],
   ["one member and another replica", { b: "3:200", d: "3:200" }, undefined],
   ["members below the floor", { b: "3:99", c: "2:500" }, undefined],
@@ -27,6 +26,7 @@ test.each([
   ["a vote of another copy", { b: "3:200", c: "voted c/2 5432 now 3:200" }, undefined],
   ["a member that has not detached", { b: "3:200", c: "standby c/1 5432 now 3:200" }, undefined],
   ["a vote without a position", { b: "3:200", c: "voted c/1 5432 now -" }, undefined],
+  ["a primary that was recovered by hand", { a: "4:10", b: "3:200" }, undefined],
   ["a member that was promoted by hand", { b: "3:200", c: "4:300" }, undefined],
 ])("an election with %s", (_, reports, winner) => {
   expect(winningVote(group(reports))?.name).toBe(winner);
@@ -39,6 +39,11 @@ test.each([
   ["sync", "async", { b: "3:200", c: "following c/1 5432 then -" }, undefined],
 ])("with %s replaced by %s in the record, %j elects %s", (from, to, reports, winner) => {
   expect(winningVote(group(reports, RECORD.replace(from, to)))?.name).toBe(winner);
+});
+
+test("the primary wins after an interrupted promotion, which has cleared the members and the floor", () => {
+  const record = RECORD.replace("b/1,c/1 3:100", "- -");
+  expect(winningVote(group({ a: "4:10", b: "3:200" }, record))?.name).toBe("a");
 });
 
 test("incomparable votes elect nobody", () => {

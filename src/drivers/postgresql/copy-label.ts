@@ -16,6 +16,8 @@ import type { PostgresqlHost } from "./postgresql-host.ts";
 
 export const LABEL_FILE = "paceline.id";
 const STANDBY_MARK = "paceline.standby";
+/** It names the copy, so a new label voids it. */
+const FORK_MARK = "paceline.forked";
 
 /**
  * Tells a data directory from a backup of it, which contains the same label. Where the birth time is unknown,
@@ -58,7 +60,9 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
         copy,
         timeline: Number(timeline),
         needsRecovery: needsRecovery(host, record),
-        isForked: checkPromotion(host, copy === record.primary),
+        isForked:
+          readText(`${host.data}/${FORK_MARK}`)?.trim() === copy ||
+          checkPromotion(host, copy === record.primary),
       };
 }
 
@@ -92,6 +96,10 @@ export function writeLabel(
     `${generation} ${copy} ${fingerprint(host, directory)} ${timeline}`,
   );
   return copy;
+}
+
+export function markForked({ owner, data }: PostgresqlHost, copy: CopyId): void {
+  owner.store(`${data}/${FORK_MARK}`, copy);
 }
 
 export function voidLabel({ owner, data }: PostgresqlHost): void {

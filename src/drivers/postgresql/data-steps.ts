@@ -3,7 +3,14 @@ import { errorText } from "../../core/error-text.ts";
 import type { DataSteps, UnlabelledData } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { succeeds } from "../common/driver-attempts.ts";
-import { isHalfRewound, LABEL_FILE, readLabel, voidLabel, writeLabel } from "./copy-label.ts";
+import {
+  isHalfRewound,
+  LABEL_FILE,
+  markForked,
+  readLabel,
+  voidLabel,
+  writeLabel,
+} from "./copy-label.ts";
 import type { JobOrder } from "./data-jobs.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { describeSetAside } from "./set-aside.ts";
@@ -27,6 +34,7 @@ export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
     async voidLabel() {
       await succeeds(() => voidLabel(host));
     },
+    markForked: (copy) => succeeds(() => markForked(host, copy)),
     inspectData: (position) =>
       inspectData(host, position === "end").catch(() => ({ phase: "damaged" })),
     startJob: (job, record) => startJob(host, { args: host.call.args, job, record }),

@@ -186,6 +186,14 @@ export class ModelledNode {
           ? { kind: "ready" }
           : { kind: "rewind", source, fork, end };
       },
+      checkOrigin: (source, timeline) => {
+        const log = world.reach(this.name, source.name)?.disk.flushed;
+        if (log === undefined) return unreachable;
+        const [own, other] = [this.disk!.flushed, log].map((end) =>
+          lastWhere(end, (each) => each.timeline < timeline),
+        );
+        return { kind: own === other ? "ready" : "forked" };
+      },
       checkStream: ({ name }) => (world.reach(this.name, name) ? { kind: "ready" } : unreachable),
       trimLog: () => true,
       promote: () => this.server?.promote(),
@@ -219,6 +227,7 @@ export class ModelledNode {
       voidLabel: () => {
         this.disk!.label = undefined;
       },
+      markForked: () => Boolean(Object.assign(this.disk!.label!, { isForked: true })),
       inspectData: () =>
         this.disk
           ? { phase: "original", system: "1", position: positionOf(this.disk.flushed) }

@@ -3,7 +3,7 @@ import type { InstanceSettings } from "../../../src/replication/replication-step
 import { elect, recovers } from "./modelled-coordinator.ts";
 import { ModelledDatabase } from "./modelled-database.ts";
 import type { ModelledNode } from "./modelled-node.ts";
-import { contains } from "./modelled-server.ts";
+import { contains, upTo } from "./modelled-server.ts";
 
 describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
   function running(settings: Partial<InstanceSettings> = {}) {
@@ -152,6 +152,53 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     expect(contains(replicas[0].disk!.flushed, commit)).toBe(true);
     expect(replicas[0].attributes["paceline-choice-db"]).toMatch(/^loss /);
   });
+
+  /** As a recovery to a point in time, or a replica that follows one. Neither changes the label. */
+  function beginTimeline(node: ModelledNode) {
+    const server = node.server!;
+    server.received = upTo(server.received, server.received.index - 5);
+    server.upstream = undefined;
+    return server.append(server.received.timeline + 1);
+  }
+
+  test.each(["runs", "has restarted"])(
+    "a primary that was recovered by hand and %s replaces no replica's data",
+    (state) => {
+      const { db, primary, replicas } = running();
+      db.clientsArePaused = true;
+      db.runFor(3_000);
+      const confirmed = db.lastConfirmed!;
+      beginTimeline(primary);
+      if (state !== "runs") db.reboot(primary);
+      db.runFor(5_000);
+      expect(primary.attributes["master-db"]).toBe("-INFINITY");
+      db.call(primary, "demote");
+      expect(recovers(db)).toBe(false);
+      for (const { disk } of replicas) expect(contains(disk!.flushed, confirmed)).toBe(true);
+      for (const { attributes } of db.nodes)
+        expect(attributes["paceline-choice-db"]).toMatch(/^loss /);
+    },
+  );
+
+  test.each(["before", "after"])(
+    "a replica on a foreign timeline keeps its data if it is found %s the next promotion",
+    (when) => {
+      const { db, primary, replicas } = running();
+      const [stray] = replicas;
+      const commit = beginTimeline(stray);
+      if (when === "after") db.stalled.add(stray.name);
+      db.runFor(15_000);
+      db.call(primary, "demote");
+      db.runFor(5_000);
+      elect(db, primary, stray);
+      db.runFor(15_000);
+      expect(db.recorded.timeline).toBe(commit.timeline);
+      expect(recovers(db)).toBe(true);
+      db.runFor(90_000);
+      expect(contains(stray.disk!.flushed, commit)).toBe(true);
+      expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
+    },
+  );
 
   test("a live primary continues beside such a copy, which keeps its data", () => {
     const { db, replicas, failOver } = running();
