@@ -81,7 +81,7 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
         (await cli(loading, "INFO persistence")).includes("aof_rewrite_in_progress:0"),
       );
       cluster.killServer(loading);
-      await cluster.untilReplication(loading, "catching-up");
+      await cluster.untilReport(loading, "replication", "catching-up");
       await cluster.until("it is no member", async () => (await memberCount(primary)) === 1);
       await primary.crash();
       await cluster.until("the other is promoted", async () =>
@@ -130,7 +130,7 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
       "local last = redis.call('TIME')[1] + 25; while redis.call('TIME')[1] + 0 < last do end";
     const script = run(primary, "EVAL", loop, "0");
     await cluster.untilStatus(replica, "busy with a slow command or script");
-    await cluster.untilReplication(primary, "commits=blocked");
+    await cluster.untilReport(primary, "replication", "commits=blocked");
     await script;
     await Promise.all(cluster.lab.nodes.map((node) => run(node, "DEBUG", "SLEEP", "25")));
     await cluster.expectAllWrites();
@@ -147,7 +147,7 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
     const [primary, ...replicas] = await cluster.begin();
     const repairs = await Promise.all(replicas.map(cutReplication));
     expect(await cli(primary, "SET unreplicated 1")).toBe("OK");
-    await cluster.untilReplication(primary, "ahead=yes");
+    await cluster.untilReport(primary, "replication", "ahead=yes");
     expect((await primary.paceline("node", "drain", primary.name)).code).not.toBe(0);
     expect(await cli(primary, "ROLE")).toMatch(/^master/);
 

@@ -59,12 +59,12 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis's settings", { timeout: 
     for (const [index, [change, undo, message]] of changes.entries()) {
       expect(await cli(primary, `CONFIG SET ${change}`)).toBe("OK");
       await cluster.untilStatus(replica, message!);
-      if (index >= 2) await cluster.untilReplication(primary, "commits=blocked");
+      if (index >= 2) await cluster.untilReport(primary, "replication", "commits=blocked");
       expect(await cli(primary, `CONFIG SET ${undo}`)).toBe("OK");
       await cluster.untilHealthy(replica);
     }
     await cli(primary, "CONFIG SET min-replicas-to-write 1");
-    await cluster.untilReplication(primary, "commits=confirmed");
+    await cluster.untilReport(primary, "replication", "commits=confirmed");
 
     const directory = cluster.lab.directory;
     const options = ["--replicaof", "10.77.0.100", "6379", "--port", "6380", "--dir", directory];
@@ -153,6 +153,8 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis's settings", { timeout: 
     expect(cluster.pids).toEqual(pids);
 
     cluster.configure("requirepass third");
+    // An earlier report may still show the link that `verify` has cut.
+    for (const node of nodes) await cluster.untilReport(node, "warning", "values of requirepass");
     await command(nodes[0]!, "resource restart cache --rolling");
     await verify("third");
     expect(await nodes[0]!.hasFailure()).toBe(false);
