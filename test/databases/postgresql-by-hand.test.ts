@@ -108,6 +108,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     const { db, primary, replicas } = await recoveredByHand();
     await primary.crash();
     await formed(replicas);
+    await succeed(replicas[0].paceline("fence", "confirm", primary.name, "--yes"));
     await succeed(replicas[0].paceline("resource", "manage", "db"));
     await db.verify("second", replicas);
     primary.start();

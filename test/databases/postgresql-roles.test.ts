@@ -68,6 +68,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     const [replica, removed] = db.others(primary);
     const rest = [primary, replica];
     const pids = rest.map(serverPid);
+    await edit(primary, "\nresources:", "\nquorum: { auto-tie-breaker: true }\nresources:");
     await removed.stop();
     await db.verify("second", rest);
     await succeed(primary.paceline("node", "remove", removed.name, "--yes"));
