@@ -53,6 +53,11 @@ test("one that has done something is started anew", async () => {
   expect(second).not.toBe(first);
 });
 
+test("an answer counts even if it is read after the helper's exit", async () => {
+  const helper = script('read -r id rest; { while kill -0 $$; do :; done; echo "$id late"; } &');
+  expect(await helper.ask("x")).toBe("late");
+});
+
 test("without Perl everything is left to the agent", async () => {
   const vip = new QuickVip(["/nowhere/perl"]);
   const env = { OCF_RESKEY_ip: "10.0.0.1/24", PACELINE_LINKS: "watched" };

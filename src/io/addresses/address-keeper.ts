@@ -117,7 +117,8 @@ export class AddressKeeper {
     helperWatch.watch(NAME, child);
     if (child.pid !== undefined) raiseHelperPriority(child.pid);
     child.on("error", () => this.#ended(child));
-    child.on("exit", () => this.#ended(child));
+    // "exit" can precede the last answers.
+    child.on("close", () => this.#ended(child));
     child.stdout?.on(
       "data",
       byLine((line) => this.#onLine(line)),
