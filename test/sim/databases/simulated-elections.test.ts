@@ -97,6 +97,8 @@ test.each([
             throw new Error(`no recovery: ${JSON.stringify(db.view())}`);
         }
       }, `seed ${seed}`).not.toThrow();
+      const forked = db.nodes.filter(({ disk }) => disk?.label?.isForked).map(({ name }) => name);
+      expect(forked, `copies taken for a promotion by hand with seed ${seed}`).toEqual([]);
       promotions += db.promotions;
     }
     expect(promotions).toBeGreaterThanOrEqual(500);
