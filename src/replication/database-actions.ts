@@ -1,6 +1,7 @@
 /* The actions of an agent. Each monitor takes the next step towards the record, so an interrupted call needs no cleanup. */
 import type { Millis } from "../core/units.ts";
 import { OCF } from "../model/agents/exit-code.ts";
+import type { Position } from "./database-engine.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import { joinElection, standForElection } from "./election-actions.ts";
 import { actAsPrimary } from "./primary-actions.ts";
@@ -46,6 +47,8 @@ const LOCK_REMEDY = "end the transaction that locks a system catalog on the prim
 
 export function* runAction(db: DatabaseInstance, action: DatabaseAction): Procedure<ActionResult> {
   if (action === "start" || action === "demote") yield* step("remember", "unpromoted");
+  if (action === "start") yield* step("remember", "suspects-shutdown");
+  db.suspectsShutdown = yield* isMarked("suspects-shutdown");
   switch (action) {
     case "monitor":
       return yield* monitor(db);
@@ -62,8 +65,7 @@ export function* runAction(db: DatabaseInstance, action: DatabaseAction): Proced
       yield* reconcile(db, action === "start" ? 0 : undefined);
       return SUCCESS;
     case "pre-demote":
-      if ((yield* isMarked("promoted")) && (yield* db.observe()) === "primary")
-        yield* step("prepareShutdown");
+      yield* prepareDemotion(db);
       return SUCCESS;
     case "pre-promote":
       yield* joinElection(db);
@@ -144,6 +146,16 @@ function* promote(db: DatabaseInstance): Procedure<ActionResult> {
     : { code: OCF.genericError, reason: `not promoted: ${refusal}` };
 }
 
+/** A replica only reports that it now suspects a shutdown. */
+function* prepareDemotion(db: DatabaseInstance): Procedure {
+  if (yield* isMarked("promoted")) {
+    if ((yield* db.observe()) === "primary") yield* step("prepareShutdown");
+  } else if ((yield* db.load()) && db.record.mode === "async") {
+    yield* db.observe();
+    yield* reconcile(db);
+  }
+}
+
 /** Returns the reason for a failure. */
 function* handOver(db: DatabaseInstance): Procedure<string | undefined> {
   const state = yield* db.observe();
@@ -160,7 +172,7 @@ function* handOver(db: DatabaseInstance): Procedure<string | undefined> {
   if (!(yield* db.shutDown(isDeposed ? "immediate" : "fast")))
     return "the server's processes do not exit";
   if (needsWholeLog && !(yield* raiseFloorToEnd(db)))
-    return `the end of the ${db.engine.logName} could not be recorded, so a successor may lack the latest commits`;
+    return `the end of the ${db.engine.logName} could not be recorded; check the quorum, and run the database on this node again so that a successor gets all commits`;
   yield* step("forget", "handing-over");
   if (db.isRecordedPrimary) yield* returnAsVoter(db);
   yield* db.publish();
@@ -193,10 +205,11 @@ function* noteHandOver(db: DatabaseInstance): Procedure {
 function* raiseFloorToEnd(db: DatabaseInstance): Procedure<boolean> {
   const isProtected = (yield* step("recall", "handing-over")) !== "unprotected";
   const limitMs = isProtected ? RECORDING_MS.protected : RECORDING_MS.unprotected;
+  let floor: Position | undefined;
   const isRecorded = yield* within(limitMs, function* () {
     if (!(yield* db.load())) return false;
     if (!db.isRecordedPrimary || db.record.floor === undefined) return true;
-    const floor = yield* step("finalPosition", db.record.timeline);
+    floor ??= yield* step("finalPosition", db.record.timeline);
     if (floor === undefined && isProtected) return true;
     return yield* db.change({ floor, state: "election", epoch: yield* step("randomHex", 8) });
   });

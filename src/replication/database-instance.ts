@@ -78,8 +78,9 @@ export class DatabaseInstance {
   unlabelled: UnlabelledData | undefined;
   /** An operator has accepted this node's offer. */
   isChosen = false;
-  /** The standby could not detach, or replay its log in time. */
+  /** The standby could not vote in time. */
   isStuck = false;
+  suspectsShutdown = false;
   #recordText = "";
   #record = parseRecord("");
   #isOutdated = false;
@@ -122,6 +123,7 @@ export class DatabaseInstance {
       port: this.server.port,
       epoch: this.record.epoch,
       position: this.position,
+      suspectsShutdown: this.suspectsShutdown,
     };
   }
 

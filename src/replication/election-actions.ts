@@ -1,18 +1,22 @@
 /* Elections and promotion (rules 3 and 4). */
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
-import { holdForeignTimeline } from "./forked-copy.ts";
 import { firstMembers } from "./member-choice.ts";
 import { actAsPrimary, openEpoch } from "./primary-actions.ts";
 import { ensurePassword } from "./replication-password.ts";
 import { type Procedure, step, within } from "./replication-steps.ts";
-import { electionObstacle, type Vote, winningVote } from "./vote-count.ts";
+import { mayBeShutDown } from "./shutdown-suspicion.ts";
+import { mayVote } from "./timeline-origin.ts";
+import { electionObstacle, isHeldForFork, type Vote, winningVote } from "./vote-count.ts";
 
 function* beginElection(db: DatabaseInstance): Procedure<boolean> {
   const hasBegun = (): boolean => db.record.state === "election";
   if (!(yield* db.load()) || db.record.serial === 0) return false;
   if (hasBegun()) return true;
   const epoch = yield* step("randomHex", 8);
-  return (yield* db.change({ state: "election", epoch })) || ((yield* db.load()) && hasBegun());
+  const floor = mayBeShutDown(db.group) && !isHeldForFork(db.group) ? undefined : db.record.floor;
+  return (
+    (yield* db.change({ state: "election", epoch, floor })) || ((yield* db.load()) && hasBegun())
+  );
 }
 
 /** No monitor runs before the promotion, so a node whose vote is needed waits here for its recovery. */
@@ -30,8 +34,7 @@ function* tryToVote(db: DatabaseInstance): Procedure<boolean> {
   db.tell({ phase: "starting" });
   if (state === "standby") yield* step("refreshSettings", db.group.peers);
   if (state === "standby" && (yield* db.detach())) {
-    if (!(yield* holdForeignTimeline(db)))
-      db.tell({ phase: "voted", score: undefined, readable: undefined });
+    if (yield* mayVote(db)) db.tell({ phase: "voted", score: undefined, readable: undefined });
     yield* db.publish();
     return true;
   }
@@ -54,6 +57,7 @@ export function* standForElection(db: DatabaseInstance): Procedure<string | unde
   const { state } = db.server;
   if (db.label === undefined || state !== "standby" || !(yield* within(30_000, () => db.detach())))
     return "the local server is not ready";
+  if (!(yield* mayVote(db))) return "the local timeline may have been begun by hand";
   db.tell({ phase: "voted" });
   const best = yield* within(3_000, function* () {
     return (yield* db.load()) && db.label !== undefined && winningVote(db.group);

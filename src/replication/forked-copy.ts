@@ -32,7 +32,7 @@ export function* declareFork(db: DatabaseInstance): Procedure {
 
 export function* holdFork(db: DatabaseInstance): Procedure {
   const { resource, self } = db.settings;
-  const keep = `to keep them: paceline resource choose-data ${resource} ${self} --accept-loss`;
+  const keep = `to replace the others with it: paceline resource choose-data ${resource} ${self} --accept-loss`;
   const discard =
     holderOf(db.group, db.record.primary).phase === "primary"
       ? `paceline resource reinit ${resource} ${self} --accept-loss`
@@ -41,7 +41,7 @@ export function* holdFork(db: DatabaseInstance): Procedure {
     phase: "forked",
     score: SCORE.never,
     readable: "",
-    problem: `this copy was promoted by hand, or followed one that was, and may have commits that the others lack | ${keep}; to set them aside: ${discard}`,
+    problem: `this copy was promoted by hand, or followed one that was, so its commits may differ from those of the others | ${keep}; to set it aside: ${discard}`,
   });
   const isRunning = db.server.state === "primary";
   if (isRunning) yield* step("allow", []);

@@ -7,6 +7,7 @@ import { confirmersOf, maintainMembers, recordAndAllow } from "./member-changes.
 import { checkSpace } from "./replica-reports.ts";
 import { loadPassword } from "./replication-password.ts";
 import { isMarked, type Procedure, step } from "./replication-steps.ts";
+import { noteChecked } from "./timeline-origin.ts";
 
 export function* actAsPrimary(db: DatabaseInstance): Procedure {
   const wasPromoted = yield* isMarked("promoted");
@@ -101,6 +102,7 @@ export function* openEpoch(db: DatabaseInstance, members: readonly CopyId[]): Pr
   }
   if (!(yield* recordAndAllow(db, { ...promotion, state: "open" }))) return false;
   yield* step("forget", "adopting");
+  yield* noteChecked(db, timeline);
   // A rewind may see the new timeline only after a checkpoint.
   yield* step("checkpoint");
   return true;

@@ -3,7 +3,7 @@
 import { adoptReplica } from "./adoption-actions.ts";
 import { findFirstDatabase, offerChoice, reportJob, startJob } from "./data-actions.ts";
 import type { DatabaseInstance } from "./database-instance.ts";
-import { declareFork, holdForeignTimeline, holdFork } from "./forked-copy.ts";
+import { holdForeignTimeline, holdFork } from "./forked-copy.ts";
 import { findPrimary } from "./primary-source.ts";
 import { serveReinit } from "./reinit-request.ts";
 import type { Peer } from "./replica-group.ts";
@@ -15,6 +15,8 @@ import {
   type StreamCheck,
   step,
 } from "./replication-steps.ts";
+import { dropSuspicion, expireSuspicion } from "./shutdown-suspicion.ts";
+import { mayFollow, mayVote, noteChecked } from "./timeline-origin.ts";
 import { electionObstacle, obstacleProblem } from "./vote-count.ts";
 
 const START_WAIT_MS = 1_000;
@@ -126,12 +128,13 @@ function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
     db.report.problem ||= `the configuration files cannot be updated: ${failure} | correct the file or its permissions`;
   db.isStuck = rejectsReload;
   if (db.record.state === "election") {
-    if (yield* db.detach()) db.tell({ phase: "voted" });
+    if ((yield* db.detach()) && (yield* mayVote(db))) db.tell({ phase: "voted" });
     return;
   }
   const isFollowing = yield* isAttached(db, "following");
   if (isFollowing && standby.isStreaming) {
     yield* step("forget", "job-failed", "stalled");
+    yield* expireSuspicion(db);
     return yield* reportFollowing(db, standby);
   }
   const source = yield* findPrimary(db);
@@ -141,7 +144,7 @@ function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
   else if (isFollowing) yield* diagnoseStream(db, source, standby);
   else if (yield* prepareToFollow(db, source)) {
     yield* step("forget", "stalled");
-    yield* attach(db, source, "following");
+    if (yield* attach(db, source, "following")) yield* noteChecked(db, db.record.timeline);
   }
 }
 
@@ -154,6 +157,7 @@ function isAttached(db: DatabaseInstance, purpose: Purpose): Procedure<boolean> 
 /** A stale record could hide an election in which this node has voted (rule 3). */
 function* attach(db: DatabaseInstance, source: Peer, purpose: Purpose): Procedure<boolean> {
   if (!(yield* db.confirm())) return false;
+  yield* dropSuspicion(db);
   return yield* step("attach", source, db.own.copy, `${purpose} ${db.record.epoch}`);
 }
 
@@ -162,23 +166,14 @@ function* prepareToFollow(db: DatabaseInstance, source: Peer): Procedure<boolean
   const { timeline } = db.record;
   if (db.engine.timelineOf(db.position!) !== timeline && !(yield* db.detach())) return false;
   const end = db.position!;
-  if (db.engine.timelineOf(end) === timeline)
-    return db.isMember || (yield* sharesTimeline(db, source));
-  if (yield* holdForeignTimeline(db)) return false;
+  if ((yield* holdForeignTimeline(db)) || !(yield* mayFollow(db, source))) return false;
+  if (db.engine.timelineOf(end) === timeline) return true;
   const check = yield* step("checkHistory", source, end, timeline);
   if (check.kind !== "trim") return yield* isReady(db, check);
   if (!(yield* db.confirm()) || !(yield* db.shutDown()) || !(yield* step("trimLog", end)))
     return false;
   yield* bringUp(db, START_WAIT_MS);
   return db.server.state === "standby";
-}
-
-/** While the node was absent, the cluster may have assigned the number of a timeline that was begun by hand. */
-function* sharesTimeline(db: DatabaseInstance, source: Peer): Procedure<boolean> {
-  const check = yield* step("checkOrigin", source, db.record.timeline);
-  if (check.kind !== "forked") return yield* isReady(db, check);
-  yield* declareFork(db);
-  return false;
 }
 
 /** Otherwise reports the problem, or starts the repair. */

@@ -16,7 +16,7 @@ export type Phase =
   | "following"
   | "primary";
 
-/** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION`. */
+/** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION [suspects-shutdown]`. */
 export interface PeerReport {
   /** The last three are not reported, but derived. */
   readonly phase: Phase | "stopped" | "offline" | "replaced";
@@ -25,7 +25,11 @@ export interface PeerReport {
   readonly port?: string | undefined;
   readonly epoch?: string | undefined;
   readonly position?: Position | undefined;
+  /** If the primary is gone, this node cannot tell that it has failed. Release 0.3 ignores the field. */
+  readonly suspectsShutdown?: boolean;
 }
+
+const SUSPECTS_SHUTDOWN = "suspects-shutdown";
 
 export interface Peer extends PeerReport {
   readonly name: string;
@@ -47,7 +51,7 @@ export function parsePeer({
   isOnline,
   value,
 }: RecordAnswer["nodes"][number]): Peer {
-  const [phase = "stopped", copy = BLANK, port, epoch, position] = value
+  const [phase = "stopped", copy = BLANK, port, epoch, position, flag] = value
     .split(" ")
     .map(unlessBlank);
   return {
@@ -58,14 +62,17 @@ export function parsePeer({
     port,
     epoch,
     position,
+    suspectsShutdown: flag === SUSPECTS_SHUTDOWN,
   };
 }
 
-export function formatReport({ phase, copy, port, epoch, position }: PeerReport): string {
+export function formatReport(report: PeerReport): string {
+  const { phase, copy, port, epoch, position, suspectsShutdown } = report;
   // Every change is sent to the DC, so a moving position is left out.
   const isMoving = phase === "primary" || phase === "following";
   return [phase, copy, port, epoch, isMoving ? BLANK : position]
     .map((each) => each || BLANK)
+    .concat(suspectsShutdown ? SUSPECTS_SHUTDOWN : [])
     .join(" ");
 }
 

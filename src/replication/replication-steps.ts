@@ -110,8 +110,16 @@ export type StreamCheck =
   | { readonly kind: "ready" }
   /** Its log ends with an incomplete entry that the primary has discarded. */
   | { readonly kind: "trim" }
-  | { readonly kind: "unreachable"; readonly problem: string }
+  | Unreachable
   | Job;
+
+export interface Unreachable {
+  readonly kind: "unreachable";
+  readonly problem: string;
+}
+
+/** `unproven`: the two copies have no part of that timeline in common that could be compared. */
+export type OriginCheck = { readonly kind: "same" | "forked" | "unproven" } | Unreachable;
 
 /**
  * Notes that outlast a call and a driver, but not a boot or a stop of the resource.
@@ -120,6 +128,7 @@ export type StreamCheck =
  * `unprotected`: commits may have been confirmed without a member, and the record does not say so yet.
  * `unpromoted`: the cluster has started or demoted this instance, and did not find it as a primary.
  * `adopting`: the server was a primary before there was a record. `unreplicated`: what its restart will discard.
+ * `suspects-shutdown`: see shutdown-suspicion.ts. `checked`: a copy, and its highest timeline known to be the cluster's.
  */
 export type Mark =
   | "up"
@@ -131,6 +140,8 @@ export type Mark =
   | "adopting"
   | "unpromoted"
   | "unreplicated"
+  | "suspects-shutdown"
+  | "checked"
   | Timer;
 export type Timer =
   | "unanswered"
@@ -139,6 +150,7 @@ export type Timer =
   | "stalled"
   | "replay-behind"
   | "becoming-sync"
+  | "demotion-overdue"
   | "without-replica"
   | "job-failed";
 
@@ -177,8 +189,8 @@ export interface StandbySteps {
   fetchFrom(source: Peer): boolean;
   /** Whether the primary's history contains a final position. */
   checkHistory(source: Peer, position: Position, timeline: number): StreamCheck;
-  /** Whether the local timeline began where the primary's of the same number did. */
-  checkOrigin(source: Peer, timeline: number): StreamCheck | { readonly kind: "forked" };
+  /** Whether the timeline of a local position is the one that has that number on a primary or standby. */
+  checkOrigin(source: Peer, position: Position): OriginCheck;
   /** For an attached standby that receives nothing. */
   checkStream(source: Peer, position: Position): StreamCheck;
   /** For a stopped server. */

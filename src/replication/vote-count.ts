@@ -1,5 +1,6 @@
 import type { Position } from "./database-engine.ts";
 import { canVote, holderOf, isInPhase, type Peer, type ReplicaGroup } from "./replica-group.ts";
+import { mayBeShutDown } from "./shutdown-suspicion.ts";
 
 export type Vote = Peer & { readonly position: Position };
 
@@ -56,6 +57,8 @@ export function electionObstacle(group: ReplicaGroup): string | undefined {
   if (winningVote(group) !== undefined || isAwaited(primary)) return undefined;
   const lost = `the last primary ${absence(group, primary)}, and`;
   if (record.floor === undefined) return `${lost} no replica had caught up with it`;
+  if (mayBeShutDown(group))
+    return `${lost} it may have been shut down with commits that no replica received`;
   const members = record.members.map((each) => holderOf(group, each));
   const missing = members.find((each) => !canVote(each));
   if (missing !== undefined && record.mode === "sync")

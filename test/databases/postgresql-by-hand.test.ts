@@ -1,9 +1,10 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { asOwner } from "./postgresql-archive.ts";
-import { answers, reports } from "./postgresql-changes.ts";
+import { answers, BULK, reports } from "./postgresql-changes.ts";
 import {
   DATA,
   DEBIAN_PROGRAMS,
@@ -11,6 +12,7 @@ import {
   keysOn,
   onHost,
   PostgresqlLab,
+  pathOn,
   setAside,
   sql,
   succeed,
@@ -116,6 +118,37 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await succeed(primary.paceline("resource", "reinit", "db", primary.name, "--accept-loss"));
     await db.verify("third");
     expect(await keysOn(primary)).toContain("later");
+  });
+
+  test("does not elect a copy whose timeline only begins like the cluster's", async () => {
+    const db = new PostgresqlLab();
+    db.start();
+    const primary = await db.verify("first");
+    const [stray, replica] = db.others(primary);
+    const pair = [primary, replica];
+    await succeed(primary.paceline("resource", "maintenance", "db", "--wait"));
+    await stopByHand(primary);
+    await sql(stray, "select pg_promote()");
+    expect(await sql(stray, `set synchronous_commit = local; ${BULK}`)).toBeDefined();
+    await stopByHand(stray);
+    await asOwner(stray, `touch ${DATA}/standby.signal`);
+    await stray.crash();
+    await formed(pair);
+    await succeed(primary.paceline("fence", "confirm", stray.name, "--yes"));
+    await succeed(primary.paceline("resource", "manage", "db"));
+    const successor = await db.verify("second", pair);
+    const history = (node: LabNode) =>
+      readFileSync(pathOn(node, `${DATA}/pg_wal/00000003.history`), "utf8");
+    expect(history(stray)).toBe(history(successor));
+
+    await succeed(primary.paceline("resource", "stop", "db", "--wait"));
+    for (const { name } of pair)
+      await succeed(primary.paceline("resource", "ban", "db", name, "--role", "Promoted"));
+    stray.start();
+    await succeed(primary.paceline("resource", "start", "db"));
+    await reports(db, stray, "this copy was promoted by hand");
+    await succeed(primary.paceline("resource", "clear", "db"));
+    await db.verify("third", pair);
   });
 
   test("replaces a replica with `resource reinit`, but not the primary", async () => {

@@ -3,6 +3,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { attributesOf, type PostgresqlLab, pathOn, sql, succeed } from "./postgresql-lab.ts";
 
+/** Writes 5 MB of WAL. */
+export const BULK = "select pg_logical_emit_message(true, '', repeat('x', 5000000))";
+
 /** Replaces the settings of the short form, apart from the address. Returns the command's output. */
 export async function define(node: LabNode, ...settings: string[]): Promise<string> {
   const file = `${node.directory}/next.yaml`;

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { answers } from "./postgresql-changes.ts";
+import { answers, BULK } from "./postgresql-changes.ts";
 import {
   DEBIAN_PROGRAMS,
   keysOn,
@@ -14,21 +14,11 @@ import {
 } from "./postgresql-lab.ts";
 
 const READ_ADDRESS = "10.77.0.101";
-const BULK = "select pg_logical_emit_message(true, '', repeat('x', 5000000))";
 
 async function edit(node: LabNode, from: string, to: string): Promise<void> {
   const file = `${node.directory}/next.yaml`;
   writeFileSync(file, readFileSync(node.configFile, "utf8").replace(from, to));
   await succeed(node.paceline("config", "apply", file, "--yes"));
-}
-
-/** Returns the way to restore it. */
-async function breakReplication(primary: LabNode) {
-  const blackhole = (verb: string) =>
-    succeed(primary.exec("ip", "rule", verb, "ipproto", "tcp", "blackhole"));
-  await blackhole("add");
-  await sql(primary, "select pg_terminate_backend(pid, 2000) from pg_stat_replication");
-  return () => blackhole("del");
 }
 
 describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
@@ -79,44 +69,23 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     expect(await primary.hasFailure()).toBe(false);
   });
 
-  test("refuses to move an async primary whose commits no replica receives", async () => {
-    const db = new PostgresqlLab("durability: async");
+  test("promotes a never-confirm replica after all servers have restarted", async () => {
+    const db = new PostgresqlLab("never-confirm: [node3]");
+    const [node1, node2, node3] = db.nodes as [LabNode, LabNode, LabNode];
+    const isWell = async () => (await node3.paceline("status", "--check")).code === 0;
     db.start();
-    const primary = await db.verify("first");
-    const pid = serverPid(primary);
-    const restore = await breakReplication(primary);
-    await db.write(primary, "alone");
-    await db.problem(primary, '"isAhead":true');
-    for (const line of [
-      `node drain ${primary.name}`,
-      "resource switchover db",
-      `resource ban db ${primary.name}`,
-    ])
-      expect((await primary.paceline(...line.split(" "))).stderr).toContain(
-        "no replica of db is receiving",
-      );
-    expect(serverPid(primary)).toBe(pid);
-    await restore();
-    await db.verify("second");
-    await succeed(primary.paceline("node", "drain", primary.name));
-    await db.verify("third", db.others(primary));
-  });
-
-  test("promotes no replica beyond max-lag", async () => {
-    const db = new PostgresqlLab("durability: async", "max-lag: 1MB");
-    db.start();
-    const primary = await db.verify("first");
-    const [replica] = db.others(primary);
-    const restore = await breakReplication(primary);
-    await sql(primary, BULK);
-    await db.write(primary, "far-ahead");
-    // The next complete monitor has seen the lag.
-    await db.problem(primary, "max-lag");
-    await primary.crash();
-    await db.problem(replica, "confirmed commits could be lost");
-    await restore();
-    primary.start();
-    await db.verify("second");
+    await db.write(node1, "first");
+    await db.until("all follow", isWell);
+    // A copy needs no comparison on the timeline on which it was made.
+    await succeed(node1.paceline("resource", "switchover", "db", node2.name));
+    await db.write(node2, "second");
+    await db.until("node3 follows again", async () => (await keysOn(node3)).includes("second"));
+    await succeed(node1.paceline("resource", "stop", "db", "--wait"));
+    for (const { name } of [node1, node2])
+      await succeed(node1.paceline("resource", "ban", "db", name, "--role", "Promoted"));
+    await succeed(node1.paceline("resource", "start", "db"));
+    await db.write(node3, "third");
+    expect(await node3.hasFailure()).toBe(false);
   });
 
   test("obeys never-confirm and never-promote", async () => {

@@ -25,6 +25,8 @@ const THEIRS = ["crm_feature_set", "CRM_meta_on_node_uuid", "CRM_meta_call_id"];
 const REMOVED = "CRM_meta_op_target_rc";
 /** Given for every operation here; there for those that the definition names, or that recur. */
 const ALWAYS_OURS = ["CRM_meta_name", "CRM_meta_interval"];
+/** Pacemaker has no such variable. */
+const ADDED = "CRM_meta_notify_planned";
 
 function ourEnvironments(cib: string): Environments {
   const { definition, status, executionDate } = readCib(cib);
@@ -60,7 +62,7 @@ function differences(
   theirs: ReadonlyMap<string, string>,
 ): string[] {
   const names = new Set([...ours.keys(), ...theirs.keys()]);
-  for (const name of [...THEIRS, REMOVED]) names.delete(name);
+  for (const name of [...THEIRS, REMOVED, ADDED]) names.delete(name);
   for (const name of ALWAYS_OURS) if (!theirs.has(name)) names.delete(name);
   return [...names]
     .filter((name) => ours.get(name) !== theirs.get(name))

@@ -1,13 +1,15 @@
 import { closeSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
-import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../../core/error-text.ts";
 import { readProc } from "../../io/process/proc-files.ts";
 import type { Position } from "../../replication/database-engine.ts";
 import type { Peer } from "../../replication/replica-group.ts";
-import type { StandbySteps, StreamCheck } from "../../replication/replication-steps.ts";
+import type {
+  StandbySteps,
+  StreamCheck,
+  Unreachable,
+} from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
-import { readText } from "../common/runtime-files.ts";
 import { catchUpOrCopy } from "./archive-catch-up.ts";
 import { settingLine } from "./config-lines.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
@@ -15,7 +17,7 @@ import { applicationOf, connectionRemedy, connectionTo, slotOf } from "./replica
 import { hasRole, setRole } from "./role-settings.ts";
 import { hasNeverAttached, type ServerObserver } from "./server-observer.ts";
 import { skipUsedTimelines } from "./timeline-choice.ts";
-import { historyName, parseHistory } from "./timeline-history.ts";
+import { compareTimeline } from "./timeline-comparison.ts";
 import { bytesOf, parseLsn, segmentName, timelineOf } from "./wal-position.ts";
 
 /** Queries on the standby must not hold up replay while the cluster waits for it. */
@@ -69,7 +71,10 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
               kind: bytesOf(end) === fork && endsInCutRecord(server, end) ? "trim" : "ready",
             };
           }),
-    checkOrigin: (source, timeline) => checkOrigin(host, source, timeline),
+    checkOrigin: (source, position) =>
+      compareTimeline(server, source, position).catch((error: unknown) =>
+        unreachable(source, error),
+      ),
     checkStream: (source, position) =>
       askPrimary(host, source, OLDEST_WAL, ([oldest = ""]) =>
         BigInt(oldest) > bytesOf(position)
@@ -132,39 +137,21 @@ function replayTest(server: ServerObserver): () => Promise<boolean> {
   };
 }
 
-/** It connects like a stream, which no lock in a database delays. The first timeline has no history file. */
-async function checkOrigin(
-  host: PostgresqlHost,
-  source: Peer,
-  timeline: number,
-): Promise<ReturnType<StandbySteps["checkOrigin"]>> {
-  const own = readText(`${host.data}/pg_wal/${historyName(timeline)}`);
-  if (own === undefined) return { kind: "ready" };
-  const isSame = (text = ""): boolean =>
-    isDeepStrictEqual(parseHistory(timeline, own), parseHistory(timeline, text));
-  return await askPrimary(
-    host,
-    source,
-    `TIMELINE_HISTORY ${timeline}`,
-    ([, text]) => ({ kind: isSame(text) ? "ready" : "forked" }) as const,
-    "true",
-  );
-}
-
-function askPrimary<Verdict = StreamCheck>(
+function askPrimary(
   host: PostgresqlHost,
   source: Peer,
   statement: string,
-  judge: (row: readonly string[]) => Verdict | Promise<Verdict>,
-  replication: "database" | "true" = "database",
-): Promise<Verdict | StreamCheck> {
-  return host.psql(`${connectionTo(host, source)} replication=${replication}`, [statement]).then(
+  judge: (row: readonly string[]) => StreamCheck | Promise<StreamCheck>,
+): Promise<StreamCheck> {
+  return host.psql(`${connectionTo(host, source)} replication=database`, [statement]).then(
     ([row = []]) => judge(row),
-    (error: unknown) => ({
-      kind: "unreachable",
-      problem: `the primary ${source.name} cannot be queried: ${errorText(error)} | ${connectionRemedy(errorText(error))}`,
-    }),
+    (error: unknown) => unreachable(source, error),
   );
+}
+
+function unreachable({ name }: Peer, error: unknown): Unreachable {
+  const problem = `the primary ${name} cannot be queried: ${errorText(error)} | ${connectionRemedy(errorText(error))}`;
+  return { kind: "unreachable", problem };
 }
 
 /** Opens the WAL file that contains a position. */

@@ -207,6 +207,10 @@ const ALIASES: Readonly<Record<string, readonly string[]>> = {
   unpromoted: ["unpromoted", "slave"],
 };
 
+function isHealthy({ resource, node }: Entry): boolean {
+  return !resource.found.failed && node?.online === true && !node.unclean;
+}
+
 /** Creates one instance's notify action between the two `pre` or the two `post` pseudo-actions. */
 function notifyInstance(
   ws: WorkingSet,
@@ -228,6 +232,7 @@ function notifyInstance(
     notify_operation: task,
     notify_key_type: type,
     notify_key_operation: before.notification?.operation ?? task,
+    ...(task === "demote" && data.lists.get(task)?.every(isHealthy) && { notify_planned: "true" }),
   };
   orderActions(before, action, ORDER.ordered);
   orderActions(action, done, ORDER.ordered);

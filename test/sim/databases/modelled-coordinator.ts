@@ -12,6 +12,14 @@ export function elect(db: ModelledDatabase, candidate: ModelledNode, lost?: Mode
   db.call(candidate, "promote");
 }
 
+/** As the agent's shell code does for a planned demotion. */
+export function announceDemotion(db: ModelledDatabase, replicas: readonly ModelledNode[]) {
+  for (const node of replicas) {
+    node.steps.remember("suspects-shutdown");
+    db.call(node, "pre-demote");
+  }
+}
+
 function demoteOthers(db: ModelledDatabase) {
   for (const node of db.nodes) {
     if (node !== db.primary && node.server?.state === "primary") db.call(node, "demote");

@@ -186,13 +186,15 @@ export class ModelledNode {
           ? { kind: "ready" }
           : { kind: "rewind", source, fork, end };
       },
-      checkOrigin: (source, timeline) => {
+      checkOrigin: (source, position) => {
         const log = world.reach(this.name, source.name)?.disk.flushed;
         if (log === undefined) return unreachable;
+        const timeline = MODEL.timelineOf(position);
         const [own, other] = [this.disk!.flushed, log].map((end) =>
-          lastWhere(end, (each) => each.timeline < timeline),
+          lastWhere(end, ({ previous }) => previous!.timeline < timeline),
         );
-        return { kind: own === other ? "ready" : "forked" };
+        if (other!.timeline !== timeline) return { kind: "unproven" };
+        return { kind: own === other ? "same" : "forked" };
       },
       checkStream: ({ name }) => (world.reach(this.name, name) ? { kind: "ready" } : unreachable),
       trimLog: () => true,

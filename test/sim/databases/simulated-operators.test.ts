@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { InstanceSettings } from "../../../src/replication/replication-steps.ts";
-import { elect, recovers } from "./modelled-coordinator.ts";
+import { announceDemotion, elect, recovers } from "./modelled-coordinator.ts";
 import { ModelledDatabase } from "./modelled-database.ts";
 import type { ModelledNode } from "./modelled-node.ts";
 import { contains, upTo } from "./modelled-server.ts";
@@ -85,7 +85,7 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
   test("an async primary whose shutdown is not clean is not succeeded by a lagging replica", () => {
     const { db, primary, replicas, cut } = running({ durability: "async" });
     cut(...replicas);
-    db.runFor(5_000);
+    db.runFor(10_000);
     expect(primary.attributes["paceline-replication-db"]).toContain("ahead=yes");
     primary.steps.finalPosition = () => undefined;
     db.call(primary, "demote");
@@ -112,6 +112,38 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
       db.runFor(2_000);
       expect(failOver(replicas[0])).toBe(primary.name);
       expect(recovers(db)).toBe(true);
+    },
+  );
+
+  test.each(["have restarted", "were told of a planned demotion"])(
+    "replicas that %s wait for an async primary that recorded nothing",
+    (cause) => {
+      const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
+      cut(...replicas);
+      db.runFor(5_000);
+      if (cause === "have restarted") {
+        primary.losePower();
+        db.stalled.add(primary.name);
+        for (const node of replicas) db.reboot(node);
+      } else announceDemotion(db, replicas);
+      db.runFor(5_000);
+      expect(failOver(replicas[0])).toBe(primary.name);
+      expect(replicas[0].attributes["paceline-choice-db"]).toMatch(/^loss /);
+      expect(recovers(db)).toBe(true);
+    },
+  );
+
+  test.each(["a replica's restart", "an abandoned demotion", "a recorded demotion"])(
+    "an async primary is succeeded after %s",
+    (event) => {
+      const { db, primary, replicas, failOver } = running({ durability: "async" });
+      db.clientsArePaused = true;
+      db.runFor(3_000);
+      if (event === "a replica's restart") for (const node of replicas) db.reboot(node);
+      else announceDemotion(db, replicas);
+      if (event === "a recorded demotion") db.call(primary, "demote");
+      db.runFor(event === "an abandoned demotion" ? 200_000 : 10_000);
+      expect(failOver(replicas[0])).toBe(replicas[0].name);
     },
   );
 
@@ -199,6 +231,53 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
       expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
     },
   );
+
+  test.each(["during the election", "as the candidate", "two promotions later"])(
+    "a copy on a foreign timeline with a reused number is held apart if it returns %s",
+    (when) => {
+      const { db, primary, replicas } = running();
+      const [stray, member] = replicas;
+      const commit = beginTimeline(stray);
+      for (let count = 0; count < 1_000; count++) stray.server!.append();
+      stray.losePower();
+      db.stalled.add(stray.name);
+      const demote = () => {
+        db.runFor(15_000);
+        db.call(primary, "demote");
+        db.runFor(5_000);
+      };
+      demote();
+      elect(db, primary, stray);
+      demote();
+      expect(db.recorded).toMatchObject({ timeline: commit.timeline, state: "election" });
+      if (when === "two promotions later") {
+        elect(db, member, stray);
+        db.runFor(15_000);
+      }
+      db.stalled.clear();
+      if (when === "as the candidate") {
+        stray.steps.launch([]);
+        db.call(stray, "promote");
+      } else db.reboot(stray);
+      db.runFor(10_000);
+      expect(stray.attributes["paceline-peer-db"]).toMatch(/^forked /);
+      expect(recovers(db)).toBe(true);
+      expect(contains(stray.disk!.flushed, commit)).toBe(true);
+    },
+  );
+
+  test("a restarted replica that is no member can win once it has been compared", () => {
+    const { db, primary } = running({ neverConfirm: ["node3"], neverPromote: ["node3"] });
+    const outsider = db.nodes[2]!;
+    db.call(primary, "demote");
+    expect(recovers(db)).toBe(true);
+    db.runFor(15_000);
+    for (const node of db.nodes) db.reboot(node);
+    db.runFor(5_000);
+    elect(db, outsider);
+    db.runFor(15_000);
+    expect(db.primary).toBe(outsider);
+  });
 
   test("a live primary continues beside such a copy, which keeps its data", () => {
     const { db, replicas, failOver } = running();
