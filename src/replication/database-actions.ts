@@ -47,8 +47,7 @@ const LOCK_REMEDY = "end the transaction that locks a system catalog on the prim
 
 export function* runAction(db: DatabaseInstance, action: DatabaseAction): Procedure<ActionResult> {
   if (action === "start" || action === "demote") yield* step("remember", "unpromoted");
-  if (action === "start") yield* step("remember", "suspects-shutdown");
-  db.suspectsShutdown = yield* isMarked("suspects-shutdown");
+  if (action === "start") yield* step("remember", "restarted");
   switch (action) {
     case "monitor":
       return yield* monitor(db);
@@ -146,7 +145,7 @@ function* promote(db: DatabaseInstance): Procedure<ActionResult> {
     : { code: OCF.genericError, reason: `not promoted: ${refusal}` };
 }
 
-/** A replica only reports that it now suspects a shutdown. */
+/** A replica only reports that it has been told. */
 function* prepareDemotion(db: DatabaseInstance): Procedure {
   if (yield* isMarked("promoted")) {
     if ((yield* db.observe()) === "primary") yield* step("prepareShutdown");

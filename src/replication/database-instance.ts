@@ -15,6 +15,7 @@ import {
   type Phase,
   parsePeer,
   type ReplicaGroup,
+  type Suspicion,
 } from "./replica-group.ts";
 import {
   type CopyLabel,
@@ -26,6 +27,7 @@ import {
   type UnlabelledData,
   within,
 } from "./replication-steps.ts";
+import { readSuspicion } from "./shutdown-suspicion.ts";
 
 /** Promotion scores only guide the choice of a candidate. The proof is part of the promotion. */
 export const SCORE = {
@@ -80,10 +82,10 @@ export class DatabaseInstance {
   isChosen = false;
   /** The standby could not vote in time. */
   isStuck = false;
-  suspectsShutdown = false;
   #recordText = "";
   #record = parseRecord("");
   #isOutdated = false;
+  #suspicion: Suspicion | undefined;
   #peers: readonly Peer[] = [];
 
   constructor(engine: DatabaseEngine, settings: InstanceSettings) {
@@ -123,7 +125,7 @@ export class DatabaseInstance {
       port: this.server.port,
       epoch: this.record.epoch,
       position: this.position,
-      suspectsShutdown: this.suspectsShutdown,
+      suspicion: this.#suspicion,
     };
   }
 
@@ -196,6 +198,7 @@ export class DatabaseInstance {
     this.#peers = answer.nodes
       .filter(({ name }) => nodes.length === 0 || nodes.includes(name))
       .map(parsePeer);
+    this.#suspicion = yield* readSuspicion(this.record);
     yield* this.readLabel();
     return true;
   }
@@ -252,8 +255,9 @@ export class DatabaseInstance {
     // The label cannot be checked without the record. A blank would tell the peers that the copy is gone.
     const isUnread = this.label === undefined && phase === "starting";
     const copy = (isUnread && (yield* step("recall", "copy"))) || this.own.copy;
+    const suspicion = yield* readSuspicion(this.record);
     yield* step("publish", {
-      [reportAttribute("peer", resource)]: formatReport({ ...this.own, copy }),
+      [reportAttribute("peer", resource)]: formatReport({ ...this.own, copy, suspicion }),
       [reportAttribute("replication", resource)]: `${replication} reinit=yes`,
       [`paceline-choice-${resource}`]: offer,
       ...(readable !== undefined && {

@@ -38,6 +38,7 @@ export function* actAsPrimary(db: DatabaseInstance): Procedure {
   yield* step("retainLog", db.nodes);
   if (db.record.state === "open") yield* maintainMembers(db);
   else yield* openEpoch(db, []);
+  yield* noteChecked(db, db.record.timeline);
   yield* reportRisks(db);
   if (!(yield* checkSpace(db))) db.tell({ score: SCORE.lastResort });
 }
@@ -102,7 +103,6 @@ export function* openEpoch(db: DatabaseInstance, members: readonly CopyId[]): Pr
   }
   if (!(yield* recordAndAllow(db, { ...promotion, state: "open" }))) return false;
   yield* step("forget", "adopting");
-  yield* noteChecked(db, timeline);
   // A rewind may see the new timeline only after a checkpoint.
   yield* step("checkpoint");
   return true;

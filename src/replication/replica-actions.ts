@@ -15,8 +15,8 @@ import {
   type StreamCheck,
   step,
 } from "./replication-steps.ts";
-import { dropSuspicion, expireSuspicion } from "./shutdown-suspicion.ts";
-import { mayFollow, mayVote, noteChecked } from "./timeline-origin.ts";
+import { expireSuspicion } from "./shutdown-suspicion.ts";
+import { isChecked, mayFollow, mayKeepFollowing, mayVote, noteChecked } from "./timeline-origin.ts";
 import { electionObstacle, obstacleProblem } from "./vote-count.ts";
 
 const START_WAIT_MS = 1_000;
@@ -134,7 +134,8 @@ function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
   const isFollowing = yield* isAttached(db, "following");
   if (isFollowing && standby.isStreaming) {
     yield* step("forget", "job-failed", "stalled");
-    yield* expireSuspicion(db);
+    yield* expireSuspicion();
+    if (!(yield* mayKeepFollowing(db))) return;
     return yield* reportFollowing(db, standby);
   }
   const source = yield* findPrimary(db);
@@ -144,7 +145,8 @@ function* actAsStandby(db: DatabaseInstance, standby: StandbyState): Procedure {
   else if (isFollowing) yield* diagnoseStream(db, source, standby);
   else if (yield* prepareToFollow(db, source)) {
     yield* step("forget", "stalled");
-    if (yield* attach(db, source, "following")) yield* noteChecked(db, db.record.timeline);
+    if ((yield* attach(db, source, "following")) && isChecked(db))
+      yield* noteChecked(db, db.record.timeline);
   }
 }
 
@@ -157,7 +159,7 @@ function isAttached(db: DatabaseInstance, purpose: Purpose): Procedure<boolean> 
 /** A stale record could hide an election in which this node has voted (rule 3). */
 function* attach(db: DatabaseInstance, source: Peer, purpose: Purpose): Procedure<boolean> {
   if (!(yield* db.confirm())) return false;
-  yield* dropSuspicion(db);
+  yield* step("forget", "restarted");
   return yield* step("attach", source, db.own.copy, `${purpose} ${db.record.epoch}`);
 }
 

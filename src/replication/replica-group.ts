@@ -16,7 +16,7 @@ export type Phase =
   | "following"
   | "primary";
 
-/** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION [suspects-shutdown]`. */
+/** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION [SUSPICION]`. */
 export interface PeerReport {
   /** The last three are not reported, but derived. */
   readonly phase: Phase | "stopped" | "offline" | "replaced";
@@ -25,11 +25,12 @@ export interface PeerReport {
   readonly port?: string | undefined;
   readonly epoch?: string | undefined;
   readonly position?: Position | undefined;
-  /** If the primary is gone, this node cannot tell that it has failed. Release 0.3 ignores the field. */
-  readonly suspectsShutdown?: boolean;
+  /** Release 0.3 ignores this field. */
+  readonly suspicion?: Suspicion | undefined;
 }
 
-const SUSPECTS_SHUTDOWN = "suspects-shutdown";
+/** Why a node would not take a missing primary for failed; see shutdown-suspicion.ts. */
+export type Suspicion = "restarted" | "demotion";
 
 export interface Peer extends PeerReport {
   readonly name: string;
@@ -51,7 +52,7 @@ export function parsePeer({
   isOnline,
   value,
 }: RecordAnswer["nodes"][number]): Peer {
-  const [phase = "stopped", copy = BLANK, port, epoch, position, flag] = value
+  const [phase = "stopped", copy = BLANK, port, epoch, position, suspicion] = value
     .split(" ")
     .map(unlessBlank);
   return {
@@ -62,17 +63,17 @@ export function parsePeer({
     port,
     epoch,
     position,
-    suspectsShutdown: flag === SUSPECTS_SHUTDOWN,
+    suspicion: suspicion as Suspicion | undefined,
   };
 }
 
 export function formatReport(report: PeerReport): string {
-  const { phase, copy, port, epoch, position, suspectsShutdown } = report;
+  const { phase, copy, port, epoch, position, suspicion } = report;
   // Every change is sent to the DC, so a moving position is left out.
   const isMoving = phase === "primary" || phase === "following";
   return [phase, copy, port, epoch, isMoving ? BLANK : position]
     .map((each) => each || BLANK)
-    .concat(suspectsShutdown ? SUSPECTS_SHUTDOWN : [])
+    .concat(suspicion ?? [])
     .join(" ");
 }
 

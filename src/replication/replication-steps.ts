@@ -63,6 +63,8 @@ export interface CopyLabel {
   readonly copy: CopyId;
   /** The recorded timeline when the copy was made. */
   readonly timeline: number;
+  /** A later timeline that this copy is known to share with the cluster. */
+  readonly checkedTimeline?: number | undefined;
   /** A restored backup that must replay its archive before it can start as a standby. */
   readonly needsRecovery?: boolean;
   /** It is on a timeline that somebody else has begun, and may have commits that the others lack. */
@@ -128,7 +130,7 @@ export type OriginCheck = { readonly kind: "same" | "forked" | "unproven" } | Un
  * `unprotected`: commits may have been confirmed without a member, and the record does not say so yet.
  * `unpromoted`: the cluster has started or demoted this instance, and did not find it as a primary.
  * `adopting`: the server was a primary before there was a record. `unreplicated`: what its restart will discard.
- * `suspects-shutdown`: see shutdown-suspicion.ts. `checked`: a copy, and its highest timeline known to be the cluster's.
+ * `restarted`: it has seen no primary since its start. `demotion`: the nodes whose planned demotion was announced.
  */
 export type Mark =
   | "up"
@@ -140,8 +142,8 @@ export type Mark =
   | "adopting"
   | "unpromoted"
   | "unreplicated"
-  | "suspects-shutdown"
-  | "checked"
+  | "restarted"
+  | "demotion"
   | Timer;
 export type Timer =
   | "unanswered"
@@ -229,6 +231,7 @@ export interface DataSteps {
   voidLabel(): void;
   /** Makes `isForked` true until the directory gets another label. */
   markForked(copy: CopyId): boolean;
+  markChecked(copy: CopyId, timeline: number): boolean;
   /** Finding the end of the log can take seconds. */
   inspectData(position: "checkpoint" | "end"): UnlabelledData;
   startJob(job: Job, record: DatabaseRecord): void;

@@ -9,22 +9,32 @@ import { ensurePassword } from "./replication-password.ts";
 import { type OriginCheck, type Procedure, step } from "./replication-steps.ts";
 
 export function* noteChecked(db: DatabaseInstance, timeline: number): Procedure {
-  yield* step("remember", "checked", `${db.own.copy} ${timeline}`);
+  if (db.label === undefined || timeline <= highestChecked(db)) return;
+  yield* step("markChecked", db.label.copy, timeline);
+  db.label = { ...db.label, checkedTimeline: timeline };
 }
 
-/** A copy whose log does not overlap with the primary's cannot stream, and is set aside later. */
+/** A copy that is too far behind for a comparison may catch up from the archive. */
 export function* mayFollow(db: DatabaseInstance, primary: Peer): Procedure<boolean> {
-  if (yield* isChecked(db)) return true;
+  if (isChecked(db)) return true;
   const check = yield* compareWith(db, primary);
   if (check.kind === "unreachable")
     db.tell({ replication: "state=disconnected", problem: check.problem });
   return check.kind === "same" || check.kind === "unproven";
 }
 
+/** Makes up for a comparison that was not possible before the standby attached, or that release 0.3 did not make. */
+export function* mayKeepFollowing(db: DatabaseInstance): Procedure<boolean> {
+  if (!isChecked(db))
+    return (yield* compareWith(db, holderOf(db.group, db.record.primary))).kind !== "forked";
+  yield* noteChecked(db, db.record.timeline);
+  return true;
+}
+
 /** For a detached standby. No election needs the vote of a copy that fails the comparison. */
 export function* mayVote(db: DatabaseInstance): Procedure<boolean> {
   if (yield* holdForeignTimeline(db)) return false;
-  if (yield* isChecked(db)) return true;
+  if (isChecked(db)) return true;
   const recorded = [...db.record.members, db.record.primary].map((each) =>
     holderOf(db.group, each),
   );
@@ -34,14 +44,20 @@ export function* mayVote(db: DatabaseInstance): Procedure<boolean> {
   }
   db.isStuck = true;
   db.tell({ phase: "standby" });
+  db.warn(
+    "this copy is not promoted, because its timeline could not be compared with that of a recorded copy | bring the last primary or another replica back",
+  );
   return false;
 }
 
-function* isChecked(db: DatabaseInstance): Procedure<boolean> {
-  const own = db.engine.timelineOf(db.position!);
-  if (db.isMember || db.isRecordedPrimary || own <= (db.label?.timeline ?? 0)) return true;
-  const [copy, timeline] = (yield* step("recall", "checked"))?.split(" ") ?? [];
-  return copy === db.own.copy && own <= Number(timeline);
+export function isChecked(db: DatabaseInstance): boolean {
+  return (
+    db.isMember || db.isRecordedPrimary || db.engine.timelineOf(db.position!) <= highestChecked(db)
+  );
+}
+
+function highestChecked({ label }: DatabaseInstance): number {
+  return Math.max(label?.timeline ?? 0, label?.checkedTimeline ?? 0);
 }
 
 function* compareWith(db: DatabaseInstance, source: Peer): Procedure<OriginCheck> {

@@ -1,12 +1,14 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { answers, BULK } from "./postgresql-changes.ts";
 import {
+  DATA,
   DEBIAN_PROGRAMS,
   keysOn,
   PostgresqlLab,
+  pathOn,
   serverPid,
   sql,
   succeed,
@@ -81,6 +83,8 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await db.write(node2, "second");
     await db.until("node3 follows again", async () => (await keysOn(node3)).includes("second"));
     await succeed(node1.paceline("resource", "stop", "db", "--wait"));
+    // Release 0.3 writes no such file.
+    rmSync(pathOn(node3, `${DATA}/paceline.checked`));
     for (const { name } of [node1, node2])
       await succeed(node1.paceline("resource", "ban", "db", name, "--role", "Promoted"));
     await succeed(node1.paceline("resource", "start", "db"));

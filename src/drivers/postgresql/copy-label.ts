@@ -18,6 +18,8 @@ export const LABEL_FILE = "paceline.id";
 const STANDBY_MARK = "paceline.standby";
 /** It names the copy, so a new label voids it. */
 const FORK_MARK = "paceline.forked";
+/** `COPY TIMELINE` */
+const CHECK_MARK = "paceline.checked";
 
 /**
  * Tells a data directory from a backup of it, which contains the same label. Where the birth time is unknown,
@@ -54,11 +56,13 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
   if (isRestored && record.timeline !== 0) return undefined;
   // A copy is recorded only after its first start, so this is a backup that was restored in place.
   const isRecorded = record.timeline !== 0 && [record.primary, ...record.members].includes(copy);
+  const [checked, checkedTimeline] = readText(`${host.data}/${CHECK_MARK}`)?.split(" ") ?? [];
   return isRecorded && host.dataHas("backup_label")
     ? undefined
     : {
         copy,
         timeline: Number(timeline),
+        checkedTimeline: checked === copy ? Number(checkedTimeline) : undefined,
         needsRecovery: needsRecovery(host, record),
         isForked:
           readText(`${host.data}/${FORK_MARK}`)?.trim() === copy ||
@@ -100,6 +104,10 @@ export function writeLabel(
 
 export function markForked({ owner, data }: PostgresqlHost, copy: CopyId): void {
   owner.store(`${data}/${FORK_MARK}`, copy);
+}
+
+export function markChecked({ owner, data }: PostgresqlHost, copy: CopyId, timeline: number): void {
+  owner.store(`${data}/${CHECK_MARK}`, `${copy} ${timeline}`);
 }
 
 export function voidLabel({ owner, data }: PostgresqlHost): void {

@@ -6,6 +6,7 @@ import { succeeds } from "../common/driver-attempts.ts";
 import {
   isHalfRewound,
   LABEL_FILE,
+  markChecked,
   markForked,
   readLabel,
   voidLabel,
@@ -35,6 +36,7 @@ export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
       await succeeds(() => voidLabel(host));
     },
     markForked: (copy) => succeeds(() => markForked(host, copy)),
+    markChecked: (copy, timeline) => succeeds(() => markChecked(host, copy, timeline)),
     inspectData: (position) =>
       inspectData(host, position === "end").catch(() => ({ phase: "damaged" })),
     startJob: (job, record) => startJob(host, { args: host.call.args, job, record }),

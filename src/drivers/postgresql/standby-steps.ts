@@ -72,9 +72,7 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
             };
           }),
     checkOrigin: (source, position) =>
-      compareTimeline(server, source, position).catch((error: unknown) =>
-        unreachable(source, error),
-      ),
+      compareTimeline(host, source, position).catch((error: unknown) => unreachable(source, error)),
     checkStream: (source, position) =>
       askPrimary(host, source, OLDEST_WAL, ([oldest = ""]) =>
         BigInt(oldest) > bytesOf(position)

@@ -7,16 +7,15 @@ import type { OriginCheck } from "../../replication/replication-steps.ts";
 import { readText } from "../common/runtime-files.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { connectionTo } from "./replication-names.ts";
-import type { ServerObserver } from "./server-observer.ts";
-import { type History, historyName, parseHistory, segmentIn } from "./timeline-history.ts";
-import { bytesOf, parseLsn, segmentName, timelineOf } from "./wal-position.ts";
+import { describeSource, historyName, parseHistory, segmentIn } from "./timeline-history.ts";
+import { bytesOf, segmentName, timelineOf } from "./wal-position.ts";
 
 /** Some records, each with its checksum. The rest of a segment may be padding that has not arrived. */
 const SAMPLE_BYTES = 1_024n;
 
 /** Rejects if the other server cannot be reached. */
 export async function compareTimeline(
-  { host, standby }: ServerObserver,
+  host: PostgresqlHost,
   source: Peer,
   position: Position,
 ): Promise<OriginCheck> {
@@ -25,40 +24,34 @@ export async function compareTimeline(
   // The first timeline has no history file.
   if (text === undefined) return { kind: "same" };
   const parents = parseHistory(timeline, text).slice(0, -1);
-  const { history, flushed } = await historyOf(host, source);
+  const {
+    history,
+    flushed,
+    segmentSize: size,
+  } = await describeSource(host, connectionTo(host, source));
   const index = history.findIndex((each) => each.timeline === timeline);
-  if (index < 0) return { kind: "unproven" };
+  // The cluster skips a number that it finds in the archive.
+  if (index < 0) return { kind: history.at(-1)!.timeline > timeline ? "forked" : "unproven" };
   if (!isDeepStrictEqual(parents, history.slice(0, index))) return { kind: "forked" };
 
   const begin = parents.at(-1)?.end ?? 0n;
   const end = least(bytesOf(position), history[index]!.end ?? flushed);
-  const size = standby?.segmentSize;
-  if (end <= begin || !size) return { kind: "unproven" };
+  if (end <= begin) return { kind: "unproven" };
   // The start of the last segment that both have, or of the timeline if that is later.
   const from = end - 1n - least((end - 1n) % size, end - 1n - begin);
   const [offset, length] = [from % size, least(end - from, SAMPLE_BYTES)];
-  try {
-    const own = readHex(host, segmentName(timeline, from, size), offset, length);
-    const [[other] = []] = await host.psql(`${connectionTo(host, source)} replication=database`, [
-      `SELECT encode(pg_read_binary_file('pg_wal/${segmentIn(history, from, size)}', ${offset}, ${length}, true), 'hex')`,
-    ]);
-    if (other) return { kind: own === other ? "same" : "forked" };
-  } catch {
-    // The local segment is gone, or a lock blocks the login.
+  const segment = segmentName(timeline, from, size);
+  if (!host.dataHas(`pg_wal/${segment}`)) {
+    // No replica is so far ahead of its primary that it has recycled the primary's last segment.
+    const isAhead = source.phase === "primary" && end === flushed && bytesOf(position) > end;
+    return { kind: isAhead ? "forked" : "unproven" };
   }
-  return { kind: "unproven" };
-}
-
-/** It connects like a stream, which no lock in a database delays. */
-async function historyOf(
-  host: PostgresqlHost,
-  source: Peer,
-): Promise<{ readonly history: History; readonly flushed: bigint }> {
-  const target = `${connectionTo(host, source)} replication=true`;
-  const [[, timeline, flushed] = []] = await host.psql(target, ["IDENTIFY_SYSTEM"]);
-  const [[, text = ""] = []] =
-    timeline === "1" ? [] : await host.psql(target, [`TIMELINE_HISTORY ${timeline}`]);
-  return { history: parseHistory(Number(timeline), text), flushed: parseLsn(flushed) ?? 0n };
+  const own = readHex(host, segment, offset, length);
+  const [[other] = []] = await host.psql(`${connectionTo(host, source)} replication=database`, [
+    `SELECT encode(pg_read_binary_file('pg_wal/${segmentIn(history, from, size)}', ${offset}, ${length}, true), 'hex')`,
+  ]);
+  if (!other) return { kind: "unproven" };
+  return { kind: own === other ? "same" : "forked" };
 }
 
 function readHex(host: PostgresqlHost, segment: string, offset: bigint, length: bigint): string {

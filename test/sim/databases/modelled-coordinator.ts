@@ -13,9 +13,13 @@ export function elect(db: ModelledDatabase, candidate: ModelledNode, lost?: Mode
 }
 
 /** As the agent's shell code does for a planned demotion. */
-export function announceDemotion(db: ModelledDatabase, replicas: readonly ModelledNode[]) {
+export function announceDemotion(
+  db: ModelledDatabase,
+  replicas: readonly ModelledNode[],
+  demoted = db.primary!,
+) {
   for (const node of replicas) {
-    node.steps.remember("suspects-shutdown");
+    node.steps.remember("demotion", demoted.name);
     db.call(node, "pre-demote");
   }
 }

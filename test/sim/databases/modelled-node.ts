@@ -193,7 +193,7 @@ export class ModelledNode {
         const [own, other] = [this.disk!.flushed, log].map((end) =>
           lastWhere(end, ({ previous }) => previous!.timeline < timeline),
         );
-        if (other!.timeline !== timeline) return { kind: "unproven" };
+        if (log.timeline < timeline) return { kind: "unproven" };
         return { kind: own === other ? "same" : "forked" };
       },
       checkStream: ({ name }) => (world.reach(this.name, name) ? { kind: "ready" } : unreachable),
@@ -230,6 +230,8 @@ export class ModelledNode {
         this.disk!.label = undefined;
       },
       markForked: () => Boolean(Object.assign(this.disk!.label!, { isForked: true })),
+      markChecked: (_, checkedTimeline) =>
+        Boolean(Object.assign(this.disk!.label!, { checkedTimeline })),
       inspectData: () =>
         this.disk
           ? { phase: "original", system: "1", position: positionOf(this.disk.flushed) }

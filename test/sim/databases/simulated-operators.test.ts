@@ -125,7 +125,11 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
         primary.losePower();
         db.stalled.add(primary.name);
         for (const node of replicas) db.reboot(node);
-      } else announceDemotion(db, replicas);
+      } else {
+        // One is told, and attaches afterwards.
+        replicas[1].server!.upstream = undefined;
+        announceDemotion(db, [replicas[1]]);
+      }
       db.runFor(5_000);
       expect(failOver(replicas[0])).toBe(primary.name);
       expect(replicas[0].attributes["paceline-choice-db"]).toMatch(/^loss /);
@@ -133,19 +137,21 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     },
   );
 
-  test.each(["a replica's restart", "an abandoned demotion", "a recorded demotion"])(
-    "an async primary is succeeded after %s",
-    (event) => {
-      const { db, primary, replicas, failOver } = running({ durability: "async" });
-      db.clientsArePaused = true;
-      db.runFor(3_000);
-      if (event === "a replica's restart") for (const node of replicas) db.reboot(node);
-      else announceDemotion(db, replicas);
-      if (event === "a recorded demotion") db.call(primary, "demote");
-      db.runFor(event === "an abandoned demotion" ? 200_000 : 10_000);
-      expect(failOver(replicas[0])).toBe(replicas[0].name);
-    },
-  );
+  test.each([
+    "a replica's restart",
+    "an abandoned demotion",
+    "a recorded demotion",
+    "a stray's demotion",
+  ])("an async primary is succeeded after %s", (event) => {
+    const { db, primary, replicas, failOver } = running({ durability: "async" });
+    db.clientsArePaused = true;
+    db.runFor(3_000);
+    if (event === "a replica's restart") for (const node of replicas) db.reboot(node);
+    else announceDemotion(db, replicas, event === "a stray's demotion" ? replicas[1] : primary);
+    if (event === "a recorded demotion") db.call(primary, "demote");
+    db.runFor(event === "an abandoned demotion" ? 200_000 : 10_000);
+    expect(failOver(replicas[0])).toBe(replicas[0].name);
+  });
 
   test("a demotion during a change to sync keeps the earlier commits", () => {
     const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
@@ -266,12 +272,31 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     },
   );
 
-  test("a restarted replica that is no member can win once it has been compared", () => {
+  test("a foreign copy that attached without a comparison does not vote", () => {
+    const { db, primary, replicas, failOver } = running();
+    const [stray, member] = replicas;
+    beginTimeline(stray);
+    for (let count = 0; count < 1_000; count++) stray.server!.append();
+    stray.steps.checkOrigin = () => ({ kind: "unproven" });
+    db.stalled.add(stray.name);
+    db.runFor(15_000);
+    db.call(primary, "demote");
+    db.runFor(5_000);
+    elect(db, primary, stray);
+    db.runFor(15_000);
+    db.stalled.clear();
+    db.runFor(10_000);
+    expect(stray.server!.upstream?.node).toBe(primary.name);
+    expect(failOver(member)).toBe(member.name);
+  });
+
+  test("an unchecked replica that is no member can win once it has been compared", () => {
     const { db, primary } = running({ neverConfirm: ["node3"], neverPromote: ["node3"] });
     const outsider = db.nodes[2]!;
     db.call(primary, "demote");
     expect(recovers(db)).toBe(true);
     db.runFor(15_000);
+    outsider.steps.markChecked("", 0);
     for (const node of db.nodes) db.reboot(node);
     db.runFor(5_000);
     elect(db, outsider);
