@@ -33,6 +33,16 @@ async function memberCount(primary: LabNode): Promise<number> {
   return (await cli(primary, "ACL USERS")).split("\n").length - 1;
 }
 
+async function stopAsGuardian(node: LabNode): Promise<void> {
+  const variables = [
+    "PACELINE_GUARDIAN=1",
+    `HA_RSCTMP=${node.agentRunDir}`,
+    "OCF_RESOURCE_INSTANCE=cache-server",
+  ];
+  const enter = ["nsenter", "--mount", `--target=${serverPid(node)}`];
+  await node.exec(...enter, "env", ...variables, `${ROOT}/agents/redis`, "stop");
+}
+
 describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, () => {
   describe("with a replica that is loading", () => {
     /** Returns once the replica has left the members while it loads a copy. */
@@ -159,6 +169,16 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
     expect(await cli(replicas[0], "GET unreplicated")).toBe("1");
   });
 
+  test("waits for a primary that was shut down last, without quorum", async () => {
+    const cluster = await RedisLab.prepare();
+    const [primary, ...replicas] = await cluster.begin();
+    for (const node of [...replicas, primary]) await node.stop();
+    for (const node of replicas) node.start();
+    await cluster.expectNoPrimary(replicas[0], `the newest data may be on ${primary.name}`);
+    primary.start();
+    await cluster.expectAllWrites();
+  });
+
   describe("after a promotion by hand", () => {
     test("keeps that server as the primary if it has every confirmed write", async () => {
       const cluster = await RedisLab.prepare();
@@ -186,23 +206,7 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
         expect(await cli(stray, "REPLICAOF NO ONE\nSET by-hand 1")).toBe("OK\nOK");
         const pid = serverPid(stray);
         if (by === "SHUTDOWN") await cli(stray, "SHUTDOWN");
-        else {
-          const variables = [
-            `HA_RSCTMP=${stray.agentRunDir}`,
-            "OCF_RESOURCE_INSTANCE=cache-server",
-          ];
-          const agent = `${ROOT}/agents/redis`;
-          await stray.exec(
-            "nsenter",
-            "--mount",
-            `--target=${pid}`,
-            "env",
-            "PACELINE_GUARDIAN=1",
-            ...variables,
-            agent,
-            "stop",
-          );
-        }
+        else await stopAsGuardian(stray);
         await cluster.until("it has exited", async () => !identify(pid));
         await command(primary, "resource manage cache");
         await cluster.untilStatus(primary, `Redis on ${stray.name} was promoted or redirected`);
@@ -214,6 +218,22 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
         await cluster.expectAllWrites();
       },
     );
+
+    test("keeps the writes that its follower had confirmed before the agent stopped it", async () => {
+      const cluster = await RedisLab.prepare();
+      const [primary, stray, follower] = await cluster.begin();
+      await command(primary, "resource maintenance cache --wait");
+      await cli(stray, "REPLICAOF NO ONE");
+      await cli(
+        follower,
+        `CONFIG SET masteruser "" masterauth ""\nREPLICAOF 10.77.0.${stray.index} 6379`,
+      );
+      expect(await cli(stray, "SET by-hand 1\nWAIT 1 30000")).toBe("OK\n1");
+      await stopAsGuardian(follower);
+      await command(primary, "resource manage cache");
+      await cluster.untilStatus(primary, `Redis on ${follower.name} was promoted or redirected`);
+      expect(await cli(follower, "GET by-hand")).toBe("1");
+    });
 
     test("keeps its writes beside a live primary until the operator chooses", async () => {
       const cluster = await RedisLab.prepare();
