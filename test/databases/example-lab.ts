@@ -118,10 +118,11 @@ export class ExampleLab {
     }
   }
 
-  /** The confirmed writes that a node's copy lacks. */
+  /** The writes that a node's copy lacks, of those confirmed before it is read. */
   async missingOn(node: LabNode): Promise<string[]> {
+    const confirmed = [...this.#confirmed];
     const keys = new Set((await onHost(node, ...this.#example.listKeys)).stdout.split("\n"));
-    return this.#confirmed.filter((key) => !keys.has(key));
+    return confirmed.filter((key) => !keys.has(key));
   }
 
   /** Confirms new writes, then waits until these nodes have every write that was ever confirmed. */
