@@ -20,6 +20,9 @@ import type { Position } from "./database-engine.ts";
 /** A data directory, written `NODE/ID`. */
 export type CopyId = string;
 
+/** A commit waits for one of these copies, and forever if there is none. `alone`: it does not wait. */
+export type Confirmers = readonly CopyId[] | "alone";
+
 export type Durability = "sync" | "async";
 
 /** Format 1 is one line with these fields in this order. Release 0.3 erases any further ones. */

@@ -1,12 +1,7 @@
 /* A running primary changes its members, its durability and the floor (rule 2). */
 import type { DatabaseInstance } from "./database-instance.ts";
-import type { CopyId, DatabaseRecord } from "./database-record.ts";
-import {
-  type Confirmers,
-  eligibleMembers,
-  preferredMembers,
-  recordedConfirmers,
-} from "./member-choice.ts";
+import type { Confirmers, CopyId, DatabaseRecord } from "./database-record.ts";
+import { eligibleMembers, preferredMembers, recordedConfirmers } from "./member-choice.ts";
 import { type Procedure, step, within } from "./replication-steps.ts";
 import { isHeldForFork } from "./vote-count.ts";
 

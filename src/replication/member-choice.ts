@@ -1,9 +1,12 @@
-import { type CopyId, type DatabaseRecord, MEMBERS_MAX, nodeOf } from "./database-record.ts";
+import {
+  type Confirmers,
+  type CopyId,
+  type DatabaseRecord,
+  MEMBERS_MAX,
+  nodeOf,
+} from "./database-record.ts";
 import { canVote, holderOf, isInPhase, type Peer, type ReplicaGroup } from "./replica-group.ts";
 import { isVote, type Vote } from "./vote-count.ts";
-
-/** A commit waits for one of these copies, and forever if there is none. `alone`: it does not wait. */
-export type Confirmers = readonly CopyId[] | "alone";
 
 interface MemberSettings {
   readonly neverConfirm?: readonly string[];

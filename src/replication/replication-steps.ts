@@ -1,7 +1,6 @@
 /* The steps that the actions of a database yield, and what they learn about the local server. */
 import type { Position } from "./database-engine.ts";
-import type { CopyId, DatabaseRecord, Durability } from "./database-record.ts";
-import type { Confirmers } from "./member-choice.ts";
+import type { Confirmers, CopyId, DatabaseRecord, Durability } from "./database-record.ts";
 import type { DataPhase, Peer } from "./replica-group.ts";
 import { type CommonSteps, type NamedStep, type ProcedureOf, stepsOf } from "./step-procedure.ts";
 

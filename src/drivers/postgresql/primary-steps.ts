@@ -1,6 +1,5 @@
 import pg from "pg";
-import { nodeOf } from "../../replication/database-record.ts";
-import type { Confirmers } from "../../replication/member-choice.ts";
+import { type Confirmers, nodeOf } from "../../replication/database-record.ts";
 import type { PrimarySteps } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { succeeds } from "../common/driver-attempts.ts";

@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
-import type { CopyId } from "../../replication/database-record.ts";
-import type { Confirmers } from "../../replication/member-choice.ts";
+import type { Confirmers, CopyId } from "../../replication/database-record.ts";
 import type { Peer } from "../../replication/replica-group.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 

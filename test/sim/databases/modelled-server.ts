@@ -1,5 +1,5 @@
 import type { DatabaseEngine } from "../../../src/replication/database-engine.ts";
-import type { Confirmers } from "../../../src/replication/member-choice.ts";
+import type { Confirmers } from "../../../src/replication/database-record.ts";
 
 /** A log is named by its last entry. */
 export interface Entry {
