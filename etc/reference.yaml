@@ -85,7 +85,7 @@ templates:
   website: { agent: ocf:heartbeat:nginx, operations: { monitor: 20s } }
 
 # A resource is a primitive (agent or template), a group, a clone or a bundle. Agents:
-#   vip, provider-address, service, postgresql, redis, dummy, stateful
+#   vip, provider-address, service, postgresql, mysql, redis, dummy, stateful
 #                                     built-in agents (ocf:paceline:vip …)
 #   ocf:PROVIDER:TYPE                 resource-agents and the like; ocf:TYPE means provider heartbeat
 #   systemd:UNIT  lsb:SCRIPT  service:NAME  heartbeat:SCRIPT

@@ -77,6 +77,7 @@ export function* isChosen(db: DatabaseInstance): Procedure<boolean> {
 }
 
 function* adopt(db: DatabaseInstance): Procedure {
+  if (db.server.state === "unmanaged") yield* step("remember", "adopting");
   if (!(yield* db.confirm()) || !(yield* db.shutDown())) return;
   if (!(yield* beginGeneration(db, db.settings.durability))) return;
   db.tell({ phase: "starting" });

@@ -14,6 +14,7 @@ import {
   type UnansweredState,
   within,
 } from "./replication-steps.ts";
+import { launchStandby } from "./undecided-tail.ts";
 import { electionObstacle } from "./vote-count.ts";
 
 export type DatabaseAction =
@@ -120,6 +121,9 @@ function* serverFailure(db: DatabaseInstance): Procedure<string | undefined> {
   const { server } = db;
   if (server.state === "down" && (yield* isMarked("up")))
     return `the server has exited; see ${yield* step("logFile")}`;
+  if (server.state === "unmanaged" && (yield* isMarked("up")))
+    return "the server was restarted outside the cluster";
+  if (server.state === "primary") return server.failure;
   if (server.state === "unanswered" && (yield* needsRecovery(db, server)))
     return `the server does not answer: ${server.error}`;
   if (server.state === "standby" && (yield* isMarked("promoted")))
@@ -217,7 +221,9 @@ function* raiseFloorToEnd(db: DatabaseInstance): Procedure<boolean> {
 
 /** Waits for the server only if the election needs its vote. */
 function* returnAsVoter(db: DatabaseInstance): Procedure {
-  yield* step("launch", db.group.peers);
+  // The shutdown may have left an undecided tail.
+  yield* db.readLabel();
+  if ((yield* launchStandby(db)) === "postponed") return;
   db.tell({ phase: "starting" });
   if (electionObstacle(db.group) === undefined || !(yield* db.awaitStart(5_000))) return;
   yield* db.observe();

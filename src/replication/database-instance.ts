@@ -82,6 +82,7 @@ export class DatabaseInstance {
   isChosen = false;
   /** The standby could not vote in time. */
   isStuck = false;
+  isLastResort = false;
   #recordText = "";
   #record = parseRecord("");
   #isOutdated = false;
@@ -150,7 +151,7 @@ export class DatabaseInstance {
     this.server = yield* step("observe");
     if ("position" in this.server) {
       yield* step("remember", "up");
-      yield* step("forget", "unanswered", "starting", "launched");
+      yield* step("forget", "unanswered", "starting", "launched", "successor");
     }
     return this.server.state;
   }
@@ -240,10 +241,12 @@ export class DatabaseInstance {
     return (yield* step("record", { name: this.settings.resource, swap })) !== undefined;
   }
 
-  /** An earlier problem takes precedence. */
+  /** An earlier problem takes precedence, unless this one is its cause. */
   *review(): Procedure<ServerReview> {
     const review = yield* step("reviewServer", this.group.peers);
+    if (review.isCause) this.report.problem = "";
     this.report.problem ||= review.problem ?? "";
+    this.isLastResort = review.isLastResort === true;
     this.warn(review.warning);
     return review;
   }

@@ -36,7 +36,7 @@ export function firstStep(
     );
   if (unreplicated)
     return wait(
-      `this database has ${unreplicated}, which the cluster would empty | to save their contents, stop ${resource} and run the server by hand; then: paceline resource choose-data ${resource} ${own.name} --accept-loss`,
+      `this database has ${unreplicated}, which the cluster ${group.engine.unreplicated.risk} | to ${group.engine.unreplicated.remedy}, stop ${resource} and run the server by hand; ${group.engine.unreplicated.otherwise}: paceline resource choose-data ${resource} ${own.name} --accept-loss`,
     );
   const others = holders.filter(({ name }) => name !== own.name);
   const areReplicas =

@@ -24,6 +24,7 @@ import {
   mayVote,
   noteAttached,
 } from "./timeline-origin.ts";
+import { launchStandby } from "./undecided-tail.ts";
 import { electionObstacle, obstacleProblem } from "./vote-count.ts";
 
 const START_WAIT_MS = 1_000;
@@ -54,6 +55,7 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
     db.tell({ phase: "starting" });
     return yield* startJob(db, { kind: "recover" });
   } else {
+    if (db.server.state === "unmanaged") yield* db.shutDown();
     if (db.server.state === "down") yield* bringUp(db, startWaitMs);
     if (db.server.state === "starting") yield* awaitRecovery(db);
     else if (db.server.state === "standby") yield* actAsStandby(db, db.server);
@@ -65,11 +67,12 @@ export function* actAsReplica(db: DatabaseInstance, startWaitMs = START_WAIT_MS)
   yield* offerChoice(db);
 }
 
-/** Stops the server, unless it streams from a primary that may yet be adopted. */
+/** Stops the server, unless it may yet be adopted, or streams from a primary that may. */
 function* inspectUnlabelled(db: DatabaseInstance): Procedure<boolean> {
   const { server } = db;
   const isFirst = db.record.serial === 0;
-  const mayRun = isFirst && server.state === "standby" && server.isStreaming;
+  const mayRun =
+    isFirst && (server.state === "unmanaged" || (server.state === "standby" && server.isStreaming));
   if (server.state !== "down" && !mayRun && !((yield* db.confirm()) && (yield* db.shutDown())))
     return false;
   db.unlabelled = yield* step("inspectData", isFirst && !mayRun ? "end" : "checkpoint");
@@ -98,7 +101,7 @@ function* bringUp(db: DatabaseInstance, waitMs: number): Procedure {
     if (needsCopy && (yield* copyFromPrimary(db))) return;
     if (!(yield* step("hasLasted", "launched", RELAUNCH_MS))) return;
   }
-  if (!(yield* step("launch", db.group.peers))) return;
+  if ((yield* launchStandby(db)) !== "launched") return;
   yield* db.awaitStart(waitMs);
   if ((yield* db.observe()) === "standby") db.tell({ problem: "" });
 }

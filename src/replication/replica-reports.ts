@@ -56,6 +56,7 @@ export function* setScore(db: DatabaseInstance): Procedure {
   // The first copy of a generation must be promoted once, so that others can copy it.
   else if (!db.mayBePromoted) report.score = record.timeline === 0 ? SCORE.lastResort : SCORE.never;
   else if (db.isStuck) report.score = SCORE.never;
+  else if (db.isLastResort) report.score = SCORE.lastResort;
   // A lock may keep the best voter from serving its log.
   else if (
     server.delaysLogins &&

@@ -23,7 +23,14 @@ export type ServerState = {
   readonly port?: string;
   /** The driver can observe the server, but new clients wait. */
   readonly delaysLogins?: boolean;
-} & ({ readonly state: "down" | "starting" } | UnansweredState | StandbyState | PrimaryState);
+} & (
+  | { readonly state: "down" | "starting" }
+  /** It was started outside the cluster, and needs a restart before it can take part. */
+  | { readonly state: "unmanaged" }
+  | UnansweredState
+  | StandbyState
+  | PrimaryState
+);
 
 export interface UnansweredState {
   readonly state: "unanswered";
@@ -42,6 +49,8 @@ export interface PrimaryState {
   readonly acceptsReplicas: boolean;
   /** The last position that each other node has acknowledged. */
   readonly acknowledged: readonly Position[];
+  /** Why only a restart lets it confirm commits again. */
+  readonly failure?: string | undefined;
 }
 
 export interface StandbyState {
@@ -68,12 +77,18 @@ export interface CopyLabel {
   readonly needsRecovery?: boolean;
   /** It is on a timeline that somebody else has begun, and may have commits that the others lack. */
   readonly isForked?: boolean;
+  /** It crashed as a primary. Only its next start can discard the commits that were in progress. */
+  readonly hasUndecidedTail?: boolean;
 }
 
 /** The premises that only the engine can check. Each text is `MESSAGE | REMEDY`. */
 export interface ServerReview {
   readonly problem?: string | undefined;
+  /** The problem explains any that the action has found, and replaces it. */
+  readonly isCause?: boolean;
   readonly warning?: string | undefined;
+  /** A standby with changes of its own, which is promoted only if no other can be. */
+  readonly isLastResort?: boolean;
   /** The server would ignore a change of its role, because it rejects its configuration files. */
   readonly rejectsReload?: boolean;
   /** A standby that cannot continue its replay without a restart. */
@@ -90,7 +105,7 @@ export interface UnlabelledData {
   readonly wasManaged?: boolean;
   /** It was restored, and has not been started since. */
   readonly isBackup?: boolean;
-  /** Names the contents that are not replicated, and that a start as a standby discards. */
+  /** Names the contents that are not replicated, and that the cluster may lose. */
   readonly unreplicated?: string | undefined;
 }
 
@@ -148,6 +163,7 @@ export type Timer =
   | "unanswered"
   | "starting"
   | "launched"
+  | "successor"
   | "stalled"
   | "replay-behind"
   | "becoming-sync"
@@ -160,8 +176,11 @@ export type HostSteps = CommonSteps<Mark, Timer>;
 /** In these steps, a boolean result is false on any failure. */
 export interface ServerSteps {
   observe(): ServerState;
-  /** Starts a detached standby (rule 1) that admits these peers, and does not wait for it. */
-  launch(peers: readonly Peer[]): boolean;
+  /**
+   * Starts a detached standby (rule 1) that admits these peers, and does not wait for it. An undecided tail is
+   * committed, unless it is to be discarded.
+   */
+  launch(peers: readonly Peer[], tail?: "discard"): boolean;
   /** The server runs, and does not accept connections yet. */
   isStarting(): boolean;
   /** Also forgets the marks of that server. */

@@ -73,6 +73,7 @@ describe("agents that want to be notified", () => {
 test.each([
   ["ocf:heartbeat:redis", "promotable: true, notify: true", ["AGENT_LOSES_DATA"]],
   ["ocf:redis", "promotable: yes", ["AGENT_LOSES_DATA"]],
+  ["ocf:heartbeat:mariadb", "promotable: true, notify: true", ["AGENT_LOSES_DATA"]],
   ["ocf:heartbeat:redis", "clone-max: 2", []],
   ["ocf:paceline:redis", "promotable: true, notify: true", []],
 ])("the data-loss warning for %s with %s, whether or not it is installed", (agent, meta, codes) => {

@@ -30,7 +30,7 @@ export interface DrillKind {
   /** Fence devices report a successful `off` without cutting the power. */
   readonly lyingDevices?: true;
   /** Runs this shipped example with real servers and writing clients. */
-  readonly database?: "postgresql" | "redis";
+  readonly database?: "postgresql" | "redis" | "mariadb" | "mysql";
 }
 
 /** The client of the lab, which stands where a gateway would. */
@@ -117,6 +117,10 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "postgresql-unfenced", nodes: 3, fenced: false, database: "postgresql" },
   { name: "redis-fenced", nodes: 3, fenced: true, database: "redis" },
   { name: "redis-unfenced", nodes: 3, fenced: false, database: "redis" },
+  { name: "mariadb-fenced", nodes: 3, fenced: true, database: "mariadb" },
+  { name: "mariadb-unfenced", nodes: 3, fenced: false, database: "mariadb" },
+  { name: "mysql-fenced", nodes: 3, fenced: true, database: "mysql" },
+  { name: "mysql-unfenced", nodes: 3, fenced: false, database: "mysql" },
 ];
 
 /** The top-level lines of the definition beside nodes, devices and resources. */

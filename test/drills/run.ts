@@ -17,19 +17,19 @@ exclusive is ever active twice and that all is served again once the fault is ov
 *-services instead lose their service network and get other definitions while they run: after each
 round what is defined is active once, and nothing else is. Kinds named safety-* get three
 overlapping faults of networks, processes, power, disks and fence devices per round. They must never
-have two writers or lose an acknowledged change. Kinds named postgresql-* and redis-* run the shipped
-examples, with a DBA's work and two faults per round. They must keep every confirmed write and
-restore every copy.
+have two writers or lose an acknowledged change. Kinds named postgresql-*, redis-*, mariadb-* and
+mysql-* run the shipped examples, with a DBA's work and two faults per round. They must keep every
+confirmed write and restore every copy. mysql-* needs the directory of mysqld in MYSQL_BIN.
 In kinds named operator-*, a round is an outage in which an operator follows the advice of status.
 In kinds named edits-*, a round is a random edit of the definition.
 --rounds N   so many rounds in all (30)
 --events N   instead, at least so many of the operator's events, half of them on two nodes;
-             or of the DBA's, with --kind postgresql or redis
+             or of the DBA's, with the --kind of a database
 --jobs N     so many clusters at a time (1)
 --released   all nodes of safety-*, operator-* and edits-* run the previous release
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind, or of a family: safety, operator, edits, postgresql, redis
+--kind NAME  only clusters of that kind, or of a family: safety, operator, edits, or a database
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 kinds: ${DRILL_KINDS.map((kind) => kind.name).join(" ")}
@@ -86,9 +86,11 @@ function selectedKinds(): DrillKind[] {
     (kind.edits && "edits");
   const kinds = DRILL_KINDS.filter(
     (kind) => values.kind === undefined || [kind.name, familyOf(kind)].includes(values.kind),
-  ).filter(
-    (kind) => values.events === undefined || kind.operator || (kind.database && values.kind),
-  );
+  )
+    .filter(
+      (kind) => values.events === undefined || kind.operator || (kind.database && values.kind),
+    )
+    .filter((kind) => kind.database !== "mysql" || process.env["MYSQL_BIN"] !== undefined);
   if (!values.released) return kinds;
   return kinds
     .filter((kind) => kind.safety || kind.operator || kind.edits)

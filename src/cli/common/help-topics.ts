@@ -15,6 +15,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "hosts",
     "database",
     "postgresql",
+    "mysql",
     "redis",
     "postgresql-settings",
     "postgresql-backups",

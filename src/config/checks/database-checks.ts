@@ -11,7 +11,7 @@ export function checkDatabase(
   nodes: readonly NodeSource[],
 ): void {
   const names = dataNodes(context, source, nodes);
-  if (source.primitive.agent?.type !== "postgresql") return;
+  if (source.primitive.agent?.type === "redis") return;
   checkTls(context, source);
   if (names === undefined) return;
   const promotable = nodesExcept(context, source, "never_promote", names);

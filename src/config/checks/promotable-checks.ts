@@ -39,6 +39,11 @@ export function checkPromotables(
         const hint = "use ocf:paceline:redis; `paceline help redis` describes the change";
         report.warning("AGENT_LOSES_DATA", use.span, message, hint);
       }
+      if (name === "ocf:heartbeat:mariadb" || name === "ocf:heartbeat:mysql") {
+        const message = `a failover of ${id} can lose confirmed commits: ${name} may promote a replica that has not applied them`;
+        const hint = "use `mysql: { address: … }`; `paceline help mysql` describes the change";
+        report.warning("AGENT_LOSES_DATA", use.span, message, hint);
+      }
       if (isSet(clone, "notify")) continue;
       if (metaDataOf(name)?.actions.some((action) => action.name === "notify") !== true) continue;
       const message = `${clone.id} does not notify its instances, but the agent ${name} needs to be notified of promotions`;

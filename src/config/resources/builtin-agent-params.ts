@@ -16,6 +16,21 @@ const COUNTS: readonly string[] = ["announce_count", "stop_wait"];
 const SIGNALS = "TERM INT HUP QUIT USR1 USR2 WINCH ABRT ALRM PIPE CONT STOP TSTP KILL".split(" ");
 const UNICAST_MAC = /^(?![0:]+$)[\da-f][02468ace](:[\da-f]{2}){5}$/i;
 const TRYOUT = { state: TEXT, delay: TEXT, fail: TEXT, hang: TEXT, log: TEXT };
+const REPLICATED: Readonly<Record<string, ParameterContent>> = {
+  data_directory: TEXT,
+  bin_directory: TEXT,
+  config_file: TEXT,
+  user: TEXT,
+  nodes: TEXT,
+  durability: { type: "select", choices: ["sync", "async"] },
+  without_replica: { type: "select", choices: ["wait", "continue"] },
+  parameters: TEXT,
+  replication_tls: { type: "select", choices: ["prefer", "require", "verify-ca", "verify-full"] },
+  replication_ca_file: TEXT,
+  never_confirm: TEXT,
+  never_promote: TEXT,
+  read_address: TEXT,
+};
 
 /** Parameters of the agents that come with paceline, as their meta-data lists them. */
 export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, ParameterContent>>>> =
@@ -58,28 +73,14 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
       holder: TEXT,
     },
     postgresql: {
-      data_directory: TEXT,
-      bin_directory: TEXT,
-      config_file: TEXT,
-      user: TEXT,
-      nodes: TEXT,
-      durability: { type: "select", choices: ["sync", "async"] },
-      without_replica: { type: "select", choices: ["wait", "continue"] },
+      ...REPLICATED,
       max_retained_wal: TEXT,
-      parameters: TEXT,
       hba: TEXT,
       restore_command: TEXT,
       copy_command: TEXT,
-      replication_tls: {
-        type: "select",
-        choices: ["prefer", "require", "verify-ca", "verify-full"],
-      },
-      replication_ca_file: TEXT,
       max_lag: TEXT,
-      never_confirm: TEXT,
-      never_promote: TEXT,
-      read_address: TEXT,
     },
+    mysql: { ...REPLICATED, copy_port: NUMBER },
     stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
     dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
     redis: { config: TEXT, user: TEXT, bin: TEXT, client_bin: TEXT, nodes: TEXT },
@@ -143,6 +144,9 @@ function wantedOf(content: ParameterContent, name: string, text: string) {
   }
   if (name === "replication_ca_file" && !/^(\/[^\n\r\0]+|system)?$/.test(text)) {
     return { what: "an absolute path", hint: "like /etc/postgresql/ca.crt" };
+  }
+  if (name === "copy_port" && text !== "" && !(/^[1-9]\d*$/.test(text) && Number(text) < 65_536)) {
+    return { what: "a port number", hint: "from 1 to 65535" };
   }
   if (name === "restore_command" && /[\n\r\0]/.test(text)) {
     return { what: "one line", hint: "fold a long command with >-, or call a script" };

@@ -17,6 +17,15 @@ export const NODE_LISTS: readonly string[] = ["nodes", "never-confirm", "never-p
 /** The suffixes of the resources that a short form can generate. */
 export const PART_SUFFIXES: readonly string[] = ["-server", "-ip", "-read-ip"];
 
+const SQL_OPERATIONS: Record<string, Plain> = {
+  monitor: monitors("60s"),
+  start: { timeout: "60s" },
+  stop: { timeout: "120s" },
+  promote: { timeout: "120s" },
+  demote: { timeout: "120s" },
+  notify: { timeout: "90s" },
+};
+
 export const DATABASE_ENGINES: readonly DatabaseEngine[] = [
   {
     name: "postgresql",
@@ -27,17 +36,26 @@ export const DATABASE_ENGINES: readonly DatabaseEngine[] = [
       ...["replication-tls", "replication-ca-file"],
       ...["max-lag", "never-confirm", "never-promote", "read-address"],
     ],
-    operations: {
-      monitor: monitors("60s"),
-      start: { timeout: "60s" },
-      stop: { timeout: "120s" },
-      promote: { timeout: "120s" },
-      demote: { timeout: "120s" },
-      notify: { timeout: "90s" },
-    },
+    operations: SQL_OPERATIONS,
     misplaced: new Map([
       ["port", "set the port in postgresql.conf"],
       ["pg_hba", "write hba: [ LINE, … ]"],
+    ]),
+  },
+  {
+    name: "mysql",
+    settings: [
+      ...["durability", "without-replica"],
+      ...["data-directory", "bin-directory", "config-file", "user", "nodes"],
+      ...["parameters", "copy-port", "replication-tls", "replication-ca-file"],
+      ...["never-confirm", "never-promote", "read-address"],
+    ],
+    operations: SQL_OPERATIONS,
+    misplaced: new Map([
+      ["port", "write parameters: { port: … }"],
+      ["password", "leave it out: the agent creates its own accounts"],
+      ["max-retained-wal", "write parameters: { binlog_expire_logs_seconds: … }"],
+      ["max-lag", "leave it out: only PostgreSQL has this limit"],
     ]),
   },
   {

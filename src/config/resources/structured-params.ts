@@ -4,6 +4,7 @@ import type { ValueEncoder } from "../values/attribute-sets.ts";
 import { readWords } from "../values/value-readers.ts";
 import { generatedValue, type Plain } from "../yaml/tree-building.ts";
 import type { YamlValue } from "../yaml/yaml-tree.ts";
+import { readMysqlParameters } from "./mysql-parameters.ts";
 import { readHba } from "./postgresql-hba.ts";
 import { readParameters } from "./postgresql-parameters.ts";
 
@@ -14,6 +15,14 @@ const ENCODERS: ReadonlyMap<string, ReadonlyMap<string, ValueEncoder>> = new Map
       ["ip", joinedBy(" ")],
       ["routes", joinedBy("; ")],
       ["rules", joinedBy("; ")],
+    ]),
+  ],
+  [
+    "mysql",
+    new Map([
+      ["parameters", alsoFromJson(readMysqlParameters)],
+      ["never_confirm", joinedBy(" ")],
+      ["never_promote", joinedBy(" ")],
     ]),
   ],
   [

@@ -12,6 +12,7 @@ export const BUILTIN_AGENTS: readonly string[] = [
   "stateful",
   "provider-address",
   "postgresql",
+  "mysql",
 ];
 
 const CLASSES = ["ocf", "systemd", "lsb", "service", "heartbeat", "exec", "stonith"] as const;

@@ -64,6 +64,7 @@ function laterParts({
     ["disk, memory and load checks", "capacity-checks", checks.some(isCapacityCheck)],
     ["the agent provider-address", "provider-address", hasAgent(PROVIDER_ADDRESS)],
     ["a postgresql resource", "postgresql", hasAgent("postgresql")],
+    ["a mysql resource", "mysql", hasAgent("mysql")],
     ["the agent redis", "redis", hasAgent("redis")],
     ["the short form redis", "database-settings", shortForms?.includes("redis") === true],
     ...LATER_POSTGRESQL_PARAMS.map((name): [string, Feature, boolean] => [

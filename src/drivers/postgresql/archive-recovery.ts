@@ -14,9 +14,9 @@
  */
 import { existsSync, rmSync } from "node:fs";
 import type { DatabaseRecord } from "../../replication/database-record.ts";
+import { announce } from "../common/agent-notices.ts";
 import { syncPath } from "../common/data-owner.ts";
 import { readText } from "../common/runtime-files.ts";
-import { announce } from "./agent-notices.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { type Replay, replayPrivately } from "./private-server.ts";
 import {

@@ -2,7 +2,8 @@
 import { existsSync, rmSync } from "node:fs";
 import { errorText } from "../../core/error-text.ts";
 import type { DatabaseRecord } from "../../replication/database-record.ts";
-import { announce } from "./agent-notices.ts";
+import { announce } from "../common/agent-notices.ts";
+import { runVisibly } from "../common/background-jobs.ts";
 import { permitArchive, UNPROVEN_COPY } from "./archive-catch-up.ts";
 import { runCopyCommand } from "./copy-command.ts";
 import { writeLabel } from "./copy-label.ts";
@@ -17,7 +18,7 @@ import {
   type Volume,
 } from "./data-volumes.ts";
 import { describeReplaced } from "./diverged-wal.ts";
-import { moveIntoPlace, prepareDirectory, runVisibly } from "./job-tools.ts";
+import { moveIntoPlace, prepareDirectory } from "./job-tools.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { slotOf } from "./replication-names.ts";
 import { describeSource } from "./timeline-history.ts";

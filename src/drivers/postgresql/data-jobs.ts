@@ -1,36 +1,19 @@
 /* Creates, recovers, copies or rewinds the data directory, in a process of its own. */
 import { appendFileSync } from "node:fs";
-import { errorText } from "../../core/error-text.ts";
-import type { DatabaseRecord } from "../../replication/database-record.ts";
-import type { Job } from "../../replication/replication-steps.ts";
-import { holdsWithin } from "../common/driver-attempts.ts";
+import { type JobOrder, runVisibly } from "../common/background-jobs.ts";
 import { recover } from "./archive-recovery.ts";
 import { copy } from "./data-copy.ts";
 import { rewind } from "./data-rewind.ts";
-import { moveIntoPlace, prepareDirectory, runVisibly } from "./job-tools.ts";
+import { moveIntoPlace, prepareDirectory } from "./job-tools.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { connectionTo } from "./replication-names.ts";
 
-export interface JobOrder {
-  /** Those of the agent's call. */
-  readonly args: readonly string[];
-  readonly job: Job;
-  readonly record: DatabaseRecord;
-}
-
 export async function runJob(host: PostgresqlHost, { job, record }: JobOrder): Promise<void> {
-  // A job whose driver was killed before it could record the job could not be aborted.
-  if (!(await holdsWithin(5_000, () => host.files.livePid("job") === process.pid))) return;
-  try {
-    if (job.kind === "initialize") return await initialize(host);
-    if (job.kind === "recover") return await recover(host, record);
-    const source = connectionTo(host, job.source);
-    if (job.kind === "rewind" && (await rewind(host, source, record, job))) return;
-    await copy(host, source, record);
-  } catch (error) {
-    process.stderr.write(`${errorText(error)}\n`);
-    host.files.hasLasted("job-failed", 0);
-  }
+  if (job.kind === "initialize") return await initialize(host);
+  if (job.kind === "recover") return await recover(host, record);
+  const source = connectionTo(host, job.source);
+  if (job.kind === "rewind" && (await rewind(host, source, record, job))) return;
+  await copy(host, source, record);
 }
 
 async function initialize(host: PostgresqlHost): Promise<void> {

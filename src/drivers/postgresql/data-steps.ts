@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { errorText } from "../../core/error-text.ts";
 import type { DataSteps, UnlabelledData } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
+import { jobSteps } from "../common/background-jobs.ts";
 import { succeeds } from "../common/driver-attempts.ts";
 import {
   isHalfRewound,
@@ -12,7 +12,6 @@ import {
   voidLabel,
   writeLabel,
 } from "./copy-label.ts";
-import type { JobOrder } from "./data-jobs.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { describeSetAside } from "./set-aside.ts";
 import { noteUsedTimeline } from "./timeline-choice.ts";
@@ -20,9 +19,8 @@ import { lastRecord } from "./wal-end.ts";
 import { parseLsn } from "./wal-position.ts";
 
 export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
-  const { files } = host;
-  const output = (): string[] => files.lines("job-output").filter(Boolean);
   return {
+    ...jobSteps(host),
     readLabel: (record) => readLabel(host, record),
     writeLabel(generation, usedTimeline) {
       try {
@@ -39,39 +37,8 @@ export function dataSteps(host: PostgresqlHost): Driven<DataSteps> {
     markChecked: (copy, timeline) => succeeds(() => markChecked(host, copy, timeline)),
     inspectData: (position) =>
       inspectData(host, position === "end").catch(() => ({ phase: "damaged" })),
-    startJob: (job, record) => startJob(host, { args: host.call.args, job, record }),
-    runningJob() {
-      if (files.livePid("job") === undefined) return undefined;
-      const percent = /.*\((\d+)%\)/s.exec(output().slice(-5).join("\n"))?.[1];
-      return { epoch: files.recall("job-epoch") ?? "", percent: Number(percent ?? 0) };
-    },
-    jobFailure() {
-      if (!files.has("job-failed")) return undefined;
-      return output().find((line) => / \| |error:/.test(line)) ?? output().at(-1) ?? "";
-    },
     describeSetAside: () => describeSetAside(host),
-    async abortJob() {
-      if (files.has("job")) await succeeds(() => host.end("job"));
-    },
   };
-}
-
-function startJob({ files, call }: PostgresqlHost, order: JobOrder): void {
-  // With PACELINE_AGENT_FILE, a restarted daemon could take the job for an unfinished call.
-  const env = { ...call.env, PACELINE_AGENT_FILE: undefined, LC_MESSAGES: "C" };
-  files.remember("job-epoch", order.record.epoch);
-  files.remember("job-output");
-  try {
-    files.startDetached(
-      "job",
-      "job-output",
-      [process.execPath, process.argv[1]!, "--job", JSON.stringify(order)],
-      env,
-    );
-  } catch (error) {
-    files.remember("job-output", errorText(error));
-    files.hasLasted("job-failed", 0);
-  }
 }
 
 async function inspectData(host: PostgresqlHost, needsEnd: boolean): Promise<UnlabelledData> {

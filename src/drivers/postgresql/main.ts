@@ -2,9 +2,10 @@
 import { type ActionResult, runAction } from "../../replication/database-actions.ts";
 import { DatabaseInstance } from "../../replication/database-instance.ts";
 import { type AgentCall, carryOut, serveCalls } from "../common/agent-calls.ts";
+import { type JobOrder, superviseJob } from "../common/background-jobs.ts";
 import { joinAccount } from "../common/data-owner.ts";
 import { DaemonLink, hostSteps } from "../common/host-steps.ts";
-import { type JobOrder, runJob } from "./data-jobs.ts";
+import { runJob } from "./data-jobs.ts";
 import { dataSteps } from "./data-steps.ts";
 import { PostgresqlHost } from "./postgresql-host.ts";
 import { CheckpointWait, primarySteps } from "./primary-steps.ts";
@@ -44,10 +45,9 @@ async function handle(call: AgentCall): Promise<ActionResult> {
 
 if (process.argv[2] === "--job") {
   const order = JSON.parse(process.argv[3]!) as JobOrder;
-  void runJob(
-    new PostgresqlHost({ args: order.args, env: process.env, guard: () => undefined }, account),
-    order,
-  );
+  const call = { args: order.args, env: process.env, guard: () => undefined };
+  const host = new PostgresqlHost(call, account);
+  void superviseJob(host.files, () => runJob(host, order));
 } else if (process.argv[2] === "--validate") {
   const call = { args: process.argv.slice(3), env: process.env, guard: () => undefined };
   void runValidation(new PostgresqlHost(call, account));

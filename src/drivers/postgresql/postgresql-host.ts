@@ -5,6 +5,7 @@ import { runTool } from "../../io/process/run-tool.ts";
 import type { InstanceSettings } from "../../replication/replication-steps.ts";
 import type { AgentCall } from "../common/agent-calls.ts";
 import { DataOwner, type UnixAccount } from "../common/data-owner.ts";
+import { replicationSettings } from "../common/instance-settings.ts";
 import { RuntimeFiles, readText } from "../common/runtime-files.ts";
 
 /** From postmaster.pid (pidfile.h). The status is empty until the running server has written the file. */
@@ -66,16 +67,8 @@ export class PostgresqlHost {
     this.files = new RuntimeFiles(run);
     this.owner = new DataOwner(account, call.env, call.guard);
     this.settings = {
-      resource,
-      self: call.env["PACELINE_NODE"] ?? "",
-      nodes: this.parameter("nodes")?.match(/\S+/g) ?? [],
-      durability: this.parameter("durability") === "async" ? "async" : "sync",
-      withoutReplica: this.parameter("without_replica") === "continue" ? "continue" : "wait",
-      dataDirectory: data,
+      ...replicationSettings(call.env, resource, data),
       maxLagBytes: parseSize(this.parameter("max_lag")),
-      neverConfirm: this.parameter("never_confirm")?.match(/\S+/g) ?? [],
-      neverPromote: this.parameter("never_promote")?.match(/\S+/g) ?? [],
-      hasReadAddress: this.parameter("read_address") !== undefined,
     };
   }
 

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { shellWord } from "../../core/shell-word.ts";
 import { runProgram } from "../../io/process/run-program.ts";
 import { runBlocking } from "../../io/process/start-process.ts";
-import { showProgress } from "./agent-notices.ts";
+import { showProgress } from "../common/agent-notices.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import type { RecoverySettings } from "./recovery-settings.ts";
 import { SEGMENT_NAME } from "./timeline-history.ts";

@@ -3,8 +3,8 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { readableShellWord } from "../../core/shell-word.ts";
 import { joinMessages } from "../../model/agents/agent-report.ts";
+import { currentNotice } from "../common/agent-notices.ts";
 import { readText } from "../common/runtime-files.ts";
-import { currentNotice } from "./agent-notices.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { shareWalLocation } from "./wal-location.ts";
 

@@ -10,8 +10,8 @@ import type {
   Unreachable,
 } from "../../replication/replication-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
+import { announce } from "../common/agent-notices.ts";
 import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
-import { announce } from "./agent-notices.ts";
 import { catchUpOrCopy } from "./archive-catch-up.ts";
 import { settingLine } from "./config-lines.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";

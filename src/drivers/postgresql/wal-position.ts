@@ -32,6 +32,7 @@ export function segmentName(timeline: number, bytes: bigint, segmentSize: bigint
 export const POSTGRESQL: DatabaseEngine = {
   name: "PostgreSQL",
   logName: "WAL",
+  unreplicated: { risk: "would empty", remedy: "save their contents", otherwise: "then" },
   timelineOf,
   // Timelines form a single chain (rule 5).
   includes: (a, b) =>

@@ -4,9 +4,16 @@
  * - `runProgram` runs a program to its end; `ProcessRun` implements its timeout, kill and output.
  *   `runTool` (system tools) and `runShell` (users' scripts) build on it.
  * - `startHelper` starts a long-lived helper.
+ * - `startTool` starts a program whose streams the caller handles.
  * - `runBlocking` is for the few callers that cannot return to the event loop.
  */
-import { type ChildProcess, type SpawnSyncOptions, spawn, spawnSync } from "node:child_process";
+import {
+  type ChildProcess,
+  type ChildProcessWithoutNullStreams,
+  type SpawnSyncOptions,
+  spawn,
+  spawnSync,
+} from "node:child_process";
 import type { Socket } from "node:net";
 
 export const STANDARD_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -45,6 +52,14 @@ export function startHelper(
     for (const name of pipes) (child[name] as Socket | null)?.unref();
   }
   return child;
+}
+
+/** The program stays in the caller's process group, and all its standard streams are pipes. */
+export function startTool(
+  [file, ...args]: Program,
+  env: NodeJS.ProcessEnv,
+): ChildProcessWithoutNullStreams {
+  return spawn(file, args, { env });
 }
 
 /** Blocks the thread until the program exits, and returns its stdout. On failure, throws an error with its stderr. */

@@ -28,6 +28,7 @@
  * - `simulate`: return the whole plan for the loss of nodes.
  * - `drbd`: keep the record of outdated DRBD copies, and promote none of them.
  * - `database-settings`: read the short form `redis`, and apply PostgreSQL's `parameters`, `hba` and other later settings.
+ * - `mysql`: read that short form, and run its agent.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -58,6 +59,7 @@ export const FEATURES = [
   "simulate",
   "drbd",
   "database-settings",
+  "mysql",
 ] as const;
 
 /** The part of a status report that lists features. */

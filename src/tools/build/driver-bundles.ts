@@ -8,6 +8,7 @@ export async function bundleDrivers(): Promise<void> {
     ...COMMON_OPTIONS,
     absWorkingDir: ROOT,
     entryPoints: {
+      "mysql-driver": "src/drivers/mysql/main.ts",
       "postgresql-driver": "src/drivers/postgresql/main.ts",
       "redis-driver": "src/drivers/redis/main.ts",
     },

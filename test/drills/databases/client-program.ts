@@ -1,12 +1,12 @@
 /**
- * Usage: client-program write PROTOCOL HOST NAME PAUSE_MS   prints each confirmed write as a line of JSON
- *        client-program hog PROTOCOL HOST                   takes every connection that the server offers
+ * Usage: client-program write PROTOCOL HOST NAME PAUSE_MS COUNT   prints each confirmed write as a line of JSON
+ *        client-program hog PROTOCOL HOST                         takes every connection that the server offers
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConfirmedWrite, now } from "./confirmed-writes.ts";
-import { CLIENTS, type Protocol, type WireClient } from "./wire-clients.ts";
+import { CLIENTS, type DatabaseClient, type Protocol } from "./wire-clients.ts";
 
-const [mode, protocol, host = "", name, pause] = process.argv.slice(2);
+const [mode, protocol, host = "", name, pause, count] = process.argv.slice(2);
 const pauseMs = Number(pause);
 
 /** A write that has waited this long is left pending, and the next one uses a new connection. */
@@ -14,19 +14,20 @@ const PATIENCE_MS = 10_000;
 const LOGIN_MS = 2_000;
 
 interface Session {
-  readonly client: WireClient;
+  readonly client: DatabaseClient;
   readonly server: string;
   /** When the pending write was sent. */
   sentAt: number | undefined;
 }
 
-let current: Session | undefined;
+/** The session of each writer. */
+const current = new Map<number, Session>();
 let writes = 0;
 
 const waitedMs = ({ sentAt }: Session): number => (sentAt === undefined ? 0 : now() - sentAt);
 
-async function logIn(): Promise<Session | undefined> {
-  const client = CLIENTS[protocol as Protocol](host);
+async function logIn(index = 0): Promise<Session | undefined> {
+  const client = CLIENTS[protocol as Protocol](host, index);
   const timer = setTimeout(() => client.close(), LOGIN_MS);
   try {
     return { client, server: await client.open(), sentAt: undefined };
@@ -39,10 +40,10 @@ async function logIn(): Promise<Session | undefined> {
 }
 
 /** A session that was replaced still waits for its last write, because a late confirmation counts too. */
-async function writeThrough(session: Session): Promise<void> {
+async function writeThrough(session: Session, index: number): Promise<void> {
   const { client, server } = session;
-  current = session;
-  while (current === session) {
+  current.set(index, session);
+  while (current.get(index) === session) {
     const key = `${name}-${++writes}`;
     const sentAt = now();
     session.sentAt = sentAt;
@@ -51,21 +52,25 @@ async function writeThrough(session: Session): Promise<void> {
     session.sentAt = undefined;
     const write: ConfirmedWrite = { key, server, sentAt, confirmedAt: now() };
     if (isConfirmed) process.stdout.write(`${JSON.stringify(write)}\n`);
-    await sleep(isConfirmed ? pauseMs : 2 * pauseMs);
+    // More sessions do not mean more writes than a replica can sync.
+    await sleep((isConfirmed ? pauseMs : 2 * pauseMs) * Math.ceil(Number(count) / 2));
   }
   client.close();
-  if (current === session) current = undefined;
+  if (current.get(index) === session) current.delete(index);
 }
 
 /** Finds an address's new server without waiting for a TCP timeout. */
-async function reconnect(): Promise<void> {
-  if (current !== undefined && waitedMs(current) < 5 * pauseMs) return;
-  const session = await logIn();
+async function reconnect(index: number): Promise<void> {
+  const before = current.get(index);
+  if (before !== undefined && waitedMs(before) < 5 * pauseMs) return;
+  const session = await logIn(index);
   if (session === undefined) return;
-  if (current?.server === session.server && waitedMs(current) < PATIENCE_MS) session.client.close();
-  else await writeThrough(session);
+  const used = current.get(index);
+  if (used?.server === session.server && waitedMs(used) < PATIENCE_MS) session.client.close();
+  else await writeThrough(session, index);
 }
 
 process.stdin.on("end", () => process.exit(0)).resume();
-if (mode === "write") setInterval(reconnect, 5 * pauseMs);
-else for (;;) if ((await logIn()) === undefined) await sleep(100);
+if (mode === "write")
+  for (let i = 0; i < Number(count); i++) setInterval(reconnect, 5 * pauseMs, i);
+else for (;;) if ((await logIn(1)) === undefined) await sleep(100);

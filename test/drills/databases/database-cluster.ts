@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Random, SeededRandom } from "../../../src/core/random.ts";
 import { ROOT } from "../../../src/tools/build/checkout.ts";
@@ -29,6 +29,7 @@ import {
 } from "./database-rounds.ts";
 import type { DbaEvent, Undo } from "./dba-work.ts";
 import type { DrilledDatabase } from "./drilled-database.ts";
+import { MARIADB, MYSQL, PACKAGED_MARIADB } from "./drilled-mysql.ts";
 import { PACKAGED_POSTGRESQL, POSTGRESQL } from "./drilled-postgresql.ts";
 import { REDIS } from "./drilled-redis.ts";
 import { WritingClients } from "./writing-clients.ts";
@@ -49,13 +50,11 @@ export class DatabaseCluster implements DrilledCluster {
   #timer: NodeJS.Timeout | undefined;
 
   /** `edit` changes the example, by default as the DBA needs it. */
-  constructor(kind: DrillKind, edit = dbaOf(kind).editExample) {
+  constructor(kind: DrillKind, edit = dbaOf(kind).editExample, database = databaseOf(kind)) {
     this.#kind = kind;
-    // The two kinds also cover the two ways to begin.
-    const postgresql = kind.fenced ? PACKAGED_POSTGRESQL : POSTGRESQL;
-    this.#database = { postgresql, redis: REDIS }[kind.database!];
-    this.#room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, lab)), this.#database);
-    this.#clients = new WritingClients(this.#room.lab, kind.database!, WRITE_PAUSE_MS);
+    this.#database = database;
+    this.#room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, database, lab)), database);
+    this.#clients = new WritingClients(this.#room.lab, database.protocol, WRITE_PAUSE_MS);
   }
 
   get nodes(): readonly LabNode[] {
@@ -84,7 +83,7 @@ export class DatabaseCluster implements DrilledCluster {
       return admitted.includes(false) ? "a server does not admit clients" : undefined;
     });
     this.#timer = setInterval(() => {
-      this.#clients.ensure("address", room.lab.clientNamespace, ADDRESS);
+      this.#clients.ensure("address", room.lab.clientNamespace, ADDRESS, this.#database.sessions);
       for (const { name, node, isUp } of room.machines) {
         if (isUp) this.#clients.ensure(name, node.namespace, "127.0.0.1");
       }
@@ -103,6 +102,7 @@ export class DatabaseCluster implements DrilledCluster {
   async play({ work, faults }: DatabaseRound): Promise<Served> {
     const begun = now();
     this.#room.note(`new round; the primary is on ${this.#writer().name}`);
+    for (const node of this.nodes) this.#database.tidy?.(node);
     const undos: Undo[] = [];
     for (const event of work) undos.push(...(await this.#work(event)));
     const primary = this.#writer();
@@ -113,6 +113,7 @@ export class DatabaseCluster implements DrilledCluster {
       await Promise.all(undos.map((undo) => undo()));
       return await this.#trouble();
     });
+    if (this.#database.protocol === "mysql") await this.#awaitEqualRows();
     const gapMs = Math.round(longestGapMs(this.#clients.confirmed, begun));
     this.#room.note(`recovered; the longest time without a write was ${gapMs} ms`);
     if (this.#writer() !== primary) this.#room.count("rounds that moved the primary");
@@ -198,7 +199,7 @@ export class DatabaseCluster implements DrilledCluster {
     const shared = {
       room,
       database: this.#database,
-      resource: /^resources:\s+([\w-]+):/m.exec(exampleOf(this.#kind))![1]!,
+      resource: /^resources:\s+([\w-]+):/m.exec(exampleOf(this.#database))![1]!,
       clients: this.#clients,
       damaged: new Set<Machine>(),
     };
@@ -227,6 +228,17 @@ export class DatabaseCluster implements DrilledCluster {
     }
   }
 
+  /** Equal GTIDs do not prove equal rows. Unconfirmed rows must be on all copies, or on none. */
+  async #awaitEqualRows(): Promise<void> {
+    const read = () => Promise.all(this.nodes.map(this.#database.keys));
+    const all = new Set((await read()).flatMap((keys) => [...keys]));
+    await this.#awaitNo(async () => {
+      const copies = await read();
+      const key = [...all].find((each) => copies.some((keys) => !keys.has(each)));
+      return key && `the row ${key} is not on every copy`;
+    });
+  }
+
   /** Describes why the cluster has not recovered yet. Throws if it has broken a guarantee. */
   async #trouble(): Promise<string | undefined> {
     const { confirmed, latest, removals } = this.#clients;
@@ -253,13 +265,23 @@ export class DatabaseCluster implements DrilledCluster {
   }
 }
 
-function exampleOf({ database }: DrillKind): string {
-  return readFileSync(join(ROOT, `etc/examples/${database}.yaml`), "utf8");
+/** The fenced and the unfenced kind also cover the two ways to begin. */
+function databaseOf({ database, fenced }: DrillKind): DrilledDatabase {
+  return {
+    postgresql: fenced ? PACKAGED_POSTGRESQL : POSTGRESQL,
+    redis: REDIS,
+    mariadb: fenced ? PACKAGED_MARIADB : MARIADB,
+    mysql: MYSQL,
+  }[database!];
+}
+
+function exampleOf({ example }: DrilledDatabase): string {
+  return readFileSync(resolve(ROOT, "etc/examples", example), "utf8");
 }
 
 /** The example with the lab's key, and with fence devices if the kind has them. */
-function definitionOf(kind: DrillKind, lab: string): string {
-  const text = `${exampleOf(kind)}messaging: { key-file: ${lab}/key }\n`;
+function definitionOf(kind: DrillKind, database: DrilledDatabase, lab: string): string {
+  const text = `${exampleOf(database)}messaging: { key-file: ${lab}/key }\n`;
   if (!kind.fenced) return text;
   // Faults recur so often that the default limit would leave nodes switched off.
   return (

@@ -1,9 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../../src/core/random.ts";
+import { pidsIn } from "../../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { tryKill } from "../../../src/tools/lab/process-tree.ts";
 import type { Machine } from "../safety/lab-machine.ts";
 import type { MachineDisk } from "../safety/machine-disk.ts";
 import { FAULTS, type FaultContext, freeze, othersOf, pick } from "../safety/safety-faults.ts";
+import { now } from "./confirmed-writes.ts";
 import { type DrilledDatabase, serverPids } from "./drilled-database.ts";
 import type { WritingClients } from "./writing-clients.ts";
 
@@ -14,8 +17,9 @@ interface Context extends FaultContext {
   readonly primary: Machine;
 }
 
-/** Each injects a fault, and resolves when it is healed. */
-export const DATABASE_FAULTS = {
+type Fault = (context: Context) => Promise<unknown>;
+
+const COMMON_FAULTS = {
   "power-cut": FAULTS["power-cut"],
   "two-power-cuts": (context) => {
     const { random, ms } = context;
@@ -58,7 +62,39 @@ export const DATABASE_FAULTS = {
     const { code, stderr } = await machine.node.paceline("resource", "switchover", resource);
     room.note(`  exit ${code} ${stderr}`);
   },
-} satisfies Record<string, (context: Context) => Promise<unknown>>;
+} satisfies Record<string, Fault>;
+
+/** The ways in which semi-synchronous replication is known to lose commits, or to stop. */
+const MYSQL_FAULTS = {
+  "lagging-appliers": async (context) => {
+    const { database, primary, random, ms } = context;
+    const replicas = othersOf({ ...context, machine: primary });
+    const stalls = replicas.map(({ node }) => database.stallApplier!(node, LAG_MS + ms));
+    await sleep(LAG_MS);
+    context.room.markFaulty(primary, ms);
+    const loss = pick(["power-cut", "isolation", "killed-server"] as const, random);
+    await Promise.all([...stalls, COMMON_FAULTS[loss]({ ...context, machine: primary })]);
+  },
+  "lost-acknowledgements": ({ database, primary, random, ms }) =>
+    dropInput(primary.node, `ip saddr 10.77.0.1-10.77.0.3 tcp dport ${database.port}`, random, () =>
+      sleep(ms),
+    ),
+  "dying-primary": die,
+  "cold-start-without-a-node": async (context) => {
+    const { room, machine, clients } = context;
+    for (const each of room.machines) room.markFaulty(each, COLD_START_MS);
+    machine.outages++;
+    await FAULTS.blackout({ ...context, ms: 2_000 });
+    const since = now();
+    const isServed = (): boolean => (clients.latest.get("address")?.sentAt ?? 0) > since;
+    while (!isServed() && now() - since < COLD_START_MS) await sleep(200);
+    room.count(`cold starts that ${isServed() ? "did not wait" : "waited"} for the missing node`);
+    machine.outages--;
+  },
+} satisfies Record<string, Fault>;
+
+/** Each injects a fault, and resolves when it is healed. */
+export const DATABASE_FAULTS = { ...COMMON_FAULTS, ...MYSQL_FAULTS };
 
 export interface DatabaseFault {
   readonly name: keyof typeof DATABASE_FAULTS;
@@ -72,10 +108,13 @@ export interface DatabaseFault {
 
 /** The default, which the examples keep. */
 const GRACE_MS = 4_000;
+const LAG_MS = 3_000;
+const COLD_START_MS = 30_000;
 
 /** Draws two faults. The second hits during the first, during the failover, or while a node rejoins. */
-export function drawFaults(random: Random): DatabaseFault[] {
-  const names = Object.keys(DATABASE_FAULTS) as DatabaseFault["name"][];
+export function drawFaults(random: Random, isMysql: boolean): DatabaseFault[] {
+  const special = isMysql ? Object.keys(MYSQL_FAULTS) : [];
+  const names = [...Object.keys(COMMON_FAULTS), ...special, ...special] as DatabaseFault["name"][];
   const draw = (afterMs: number, ...targets: DatabaseFault["target"][]): DatabaseFault => ({
     name: pick([...names, "power-cut", "isolation", "killed-server", "lagging-replica"], random),
     target: pick(targets, random),
@@ -113,12 +152,39 @@ async function fill({ database, primary, ms }: Context, disks: MachineDisk[]): P
 async function lag(context: Context): Promise<void> {
   const { database, machine, primary, random, ms } = context;
   const { node } = machine === primary ? pick(othersOf(context), random) : machine;
+  const match = `ip saddr 10.77.0.${primary.node.index} tcp sport ${database.port}`;
+  await dropInput(node, match, random, () =>
+    Promise.all([database.writeBulk(primary.node), sleep(ms)]),
+  );
+}
+
+async function dropInput(
+  node: LabNode,
+  match: string,
+  random: Random,
+  meanwhile: () => Promise<unknown>,
+): Promise<void> {
   const table = `table ip lag${random.below(2 ** 31)}`;
-  const rule = `ip saddr 10.77.0.${primary.node.index} tcp sport ${database.port} drop`;
-  const chain = `chain input { type filter hook input priority 0; ${rule}; }`;
+  const chain = `chain input { type filter hook input priority 0; ${match} drop; }`;
   const { code, stderr } = await node.exec("nft", `${table} { ${chain}; }`);
   // A power cut kills the command, which gives a negative code.
   if (code > 0) throw new Error(stderr);
-  await Promise.all([database.writeBulk(primary.node), sleep(ms)]);
+  await meanwhile();
   await node.exec("nft", `delete ${table}`);
+}
+
+/** The primary's port accepts the replicas' connections and drops them, and then the machine loses power. */
+async function die(given: Context): Promise<void> {
+  const context = { ...given, machine: given.primary };
+  const { room, machine, database, ms } = context;
+  room.markFaulty(machine, 2 * ms);
+  const [server] = pidsOf(context);
+  for (const pid of pidsIn(machine.node.namespace))
+    tryKill(pid, pid === server ? "SIGKILL" : "SIGSTOP");
+  const program = `const server = require("net").createServer((socket) => socket.destroy());
+    server.on("error", () => setTimeout(() => server.listen(${database.port}), 20)).listen(${database.port})`;
+  const listener = room.lab.spawn(machine.node.namespace, process.execPath, ["-e", program]);
+  await sleep(ms / 2);
+  listener.kill("SIGKILL");
+  await FAULTS["power-cut"]({ ...context, ms: ms / 2 });
 }

@@ -3,9 +3,15 @@ import { pidsIn } from "../../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
 import { nameOf, parentOf } from "../../../src/tools/lab/process-tree.ts";
 import type { Installation } from "../safety/lab-machine.ts";
+import type { Protocol } from "./wire-clients.ts";
 
 /** A database server as its package installs it, seen through its own client programs. */
 export interface DrilledDatabase extends Installation {
+  /** The name of its file in etc/examples, or a path. */
+  readonly example: string;
+  readonly protocol: Protocol;
+  /** The number of sessions that write through the address; by default 1. */
+  readonly sessions?: number;
   readonly processName: string;
   readonly port: number;
   /** Whether it promises that two primaries never confirm writes at the same time. */
@@ -18,6 +24,10 @@ export interface DrilledDatabase extends Installation {
   keys(node: LabNode): Promise<ReadonlySet<string>>;
   /** Writes tens of megabytes, if the server accepts them within seconds. */
   writeBulk(node: LabNode): Promise<unknown>;
+  /** Keeps a replica from applying what it receives, for at most this time. */
+  stallApplier?(node: LabNode, ms: number): Promise<unknown>;
+  /** Deletes what a DBA would delete between two rounds. */
+  tidy?(node: LabNode): void;
 }
 
 /** The processes of a node's server, the main process first. */

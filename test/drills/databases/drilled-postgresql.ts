@@ -19,6 +19,8 @@ grant all on written to app`;
 
 /** Debian's PostgreSQL on machines that have no database yet. */
 export const POSTGRESQL: DrilledDatabase = {
+  example: "postgresql.yaml",
+  protocol: "postgresql",
   processName: "postgres",
   port: 5432,
   hasOnePrimary: true,

@@ -12,6 +12,8 @@ appendfsync always
 
 /** Debian's Redis, prepared as the example describes. */
 export const REDIS: DrilledDatabase = {
+  example: "redis.yaml",
+  protocol: "redis",
   processName: "redis-server",
   port: 6379,
   hasOnePrimary: false,

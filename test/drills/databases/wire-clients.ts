@@ -1,4 +1,5 @@
 import { connect, type Socket } from "node:net";
+import type { SqlSession } from "../../../src/drivers/mysql/mysql-sql-session.ts";
 
 /** A persistent connection with one request at a time. Requests reject when the connection ends. */
 export abstract class WireClient {
@@ -94,9 +95,38 @@ class RedisClient extends WireClient {
   }
 }
 
+export type DatabaseClient = Pick<WireClient, "open" | "write" | "close">;
+
+/** Every other client has all privileges, which MariaDB's read_only does not restrict. */
+function mysqlClient(host: string, index: number): DatabaseClient {
+  const user = index % 2 === 0 ? "admin" : "app";
+  let session: SqlSession | undefined;
+  let isClosed = false;
+  return {
+    async open() {
+      // Other clients need not load this library.
+      const { SqlSession } = await import("../../../src/drivers/mysql/mysql-sql-session.ts");
+      session = await SqlSession.open({ host, user, password: user, database: "shop" });
+      if (isClosed) session.close();
+      const [row] = await session.query("SELECT @@global.server_id AS id");
+      return `the server with the ID ${row!["id"]}`;
+    },
+    write: (key) =>
+      session!.query(`INSERT INTO written VALUES ('${key}')`, Number.POSITIVE_INFINITY).then(
+        () => true,
+        (error) => (session!.isOpen && !error.fatal ? false : Promise.reject(error)),
+      ),
+    close() {
+      isClosed = true;
+      session?.quit();
+    },
+  };
+}
+
 export const CLIENTS = {
-  postgresql: (host: string): WireClient => new PostgresqlClient(host, 5432),
-  redis: (host: string): WireClient => new RedisClient(host, 6379),
+  postgresql: (host: string): DatabaseClient => new PostgresqlClient(host, 5432),
+  redis: (host: string): DatabaseClient => new RedisClient(host, 6379),
+  mysql: mysqlClient,
 };
 
 export type Protocol = keyof typeof CLIENTS;

@@ -29,8 +29,8 @@ export class WritingClients {
     this.#pauseMs = pauseMs;
   }
 
-  /** Starts a client unless one of that name runs. */
-  ensure(name: string, namespace: string, host: string): void {
+  /** Starts a client unless one of that name runs. It writes through `sessions` connections at once. */
+  ensure(name: string, namespace: string, host: string, sessions = 1): void {
     if (this.#isPaused || this.#running.has(name)) return;
     const child = this.#spawn(
       namespace,
@@ -38,13 +38,14 @@ export class WritingClients {
       host,
       `${name}-${++this.#starts}`,
       `${this.#pauseMs}`,
+      `${sessions}`,
     );
     this.#running.set(name, child);
     child.once("exit", () => this.#running.delete(name));
     createInterface(child.stdout!).on("line", (line) => {
       const write = JSON.parse(line) as ConfirmedWrite;
       this.confirmed.push(write);
-      this.latest.set(name, write);
+      if (write.sentAt > (this.latest.get(name)?.sentAt ?? 0)) this.latest.set(name, write);
     });
   }
 

@@ -15,6 +15,7 @@ const timelineOf = (position: string) => Number.parseInt(position, 10);
 export const MODEL: DatabaseEngine = {
   name: "model",
   logName: "log",
+  unreplicated: { risk: "would empty", remedy: "save their contents", otherwise: "then" },
   timelineOf,
   includes: (a, b) => (timelineOf(a) - timelineOf(b) || indexOf(a) - indexOf(b)) >= 0,
   startOf: (timeline) => `${timeline}:0`,

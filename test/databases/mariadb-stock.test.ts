@@ -7,12 +7,12 @@ import { mariadbExample, startApplication } from "./mariadb.ts";
 const FILES = ["/usr/sbin/mariadbd", "/usr/lib/ocf/resource.d/heartbeat/mariadb"];
 const timeout = 600_000;
 
-describe.skipIf(lacks(NAMESPACES, ...FILES))("the MariaDB example", { timeout }, () => {
+describe.skipIf(lacks(NAMESPACES, ...FILES))("MariaDB under the stock agent", { timeout }, () => {
   let cluster: ExampleLab;
   let primary: LabNode;
 
   beforeEach(async () => {
-    cluster = new ExampleLab(mariadbExample("mariadb.yaml"));
+    cluster = new ExampleLab(mariadbExample("../../test/databases/mariadb-stock.yaml"));
     await startApplication(cluster);
     primary = await cluster.primary();
   }, timeout);

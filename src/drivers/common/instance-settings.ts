@@ -1,0 +1,22 @@
+import type { InstanceSettings } from "../../replication/replication-steps.ts";
+
+/** Reads the agent's parameters that mean the same for every engine. */
+export function replicationSettings(
+  env: NodeJS.ProcessEnv,
+  resource: string,
+  dataDirectory: string,
+): InstanceSettings {
+  const parameter = (name: string): string => env[`OCF_RESKEY_${name}`] ?? "";
+  const words = (name: string): string[] => parameter(name).match(/\S+/g) ?? [];
+  return {
+    resource,
+    self: env["PACELINE_NODE"] ?? "",
+    nodes: words("nodes"),
+    durability: parameter("durability") === "async" ? "async" : "sync",
+    withoutReplica: parameter("without_replica") === "continue" ? "continue" : "wait",
+    dataDirectory,
+    neverConfirm: words("never_confirm"),
+    neverPromote: words("never_promote"),
+    hasReadAddress: parameter("read_address") !== "",
+  };
+}

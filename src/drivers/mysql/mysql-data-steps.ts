@@ -1,0 +1,78 @@
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import type { DatabaseRecord } from "../../replication/database-record.ts";
+import type { CopyLabel, DataSteps, UnlabelledData } from "../../replication/replication-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import { jobSteps } from "../common/background-jobs.ts";
+import { succeeds } from "../common/driver-attempts.ts";
+import { amendLabel, fingerprint, LABEL_FILE, ownLabel, writeLabel } from "./mysql-copy-label.ts";
+import {
+  databaseEntries,
+  describeSetAside,
+  finishReplacement,
+  isBeingReplaced,
+} from "./mysql-data-replacement.ts";
+import type { MysqlHost } from "./mysql-host.ts";
+import { savedState } from "./primary-shutdown.ts";
+import { describeTableFiles } from "./table-engines.ts";
+
+export function dataSteps(host: MysqlHost): Driven<DataSteps> {
+  const jobs = jobSteps(host);
+  return {
+    ...jobs,
+    async abortJob() {
+      await jobs.abortJob();
+      await succeeds(() => finishReplacement(host));
+    },
+    readLabel: (record) => readLabel(host, record),
+    writeLabel(generation) {
+      try {
+        return writeLabel(host, host.data, { generation, timeline: 0 });
+      } catch {
+        return undefined;
+      }
+    },
+    async voidLabel() {
+      await succeeds(() => amendLabel(host, { voided: "it ran as a primary outside the cluster" }));
+    },
+    markForked: () => succeeds(() => amendLabel(host, { isForked: true })),
+    markChecked: (_, checkedTimeline) => succeeds(() => amendLabel(host, { checkedTimeline })),
+    inspectData() {
+      try {
+        return inspectData(host);
+      } catch {
+        return { phase: "damaged" };
+      }
+    },
+    describeSetAside: () => describeSetAside(host),
+  };
+}
+
+function readLabel(host: MysqlHost, record: DatabaseRecord): CopyLabel | undefined {
+  const label = isBeingReplaced(host) ? undefined : ownLabel(host);
+  if (label?.generation !== record.generation) return undefined;
+  const { copy, timeline, checkedTimeline, isForked = false, wasPrimary } = label;
+  const hasUndecidedTail =
+    host.dialect.name === "MariaDB" && wasPrimary === true && !savedState(host);
+  return { copy, timeline, checkedTimeline, isForked, hasUndecidedTail };
+}
+
+/** The engines have no identifier of a database, so no two directories count as the same one. */
+function inspectData(host: MysqlHost): UnlabelledData {
+  const { data, settings } = host;
+  const entries = databaseEntries(host);
+  if (isBeingReplaced(host)) return { phase: "damaged" };
+  if (entries.length === 0) return { phase: "empty" };
+  if (!existsSync(`${data}/mysql`)) return { phase: "damaged" };
+  const wasManaged = entries.includes(LABEL_FILE);
+  const isReplica = entries.some((name) => /master.*\.info$|relay.*\.index$/.test(name));
+  return {
+    phase: isReplica && !wasManaged ? "duplicate" : "original",
+    system: createHash("sha256")
+      .update(`${settings.self} ${fingerprint(data)}`)
+      .digest("hex")
+      .slice(0, 16),
+    wasManaged,
+    unreplicated: wasManaged ? undefined : describeTableFiles(data),
+  };
+}

@@ -1,0 +1,54 @@
+import type { PrimarySteps } from "../../replication/replication-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import {
+  allow,
+  doCommitsWait,
+  isAllowed,
+  isEnforced,
+  isLimitedTo,
+  lastAllowed,
+} from "./confirming-replicas.ts";
+import { shortId } from "./mysql-copy-label.ts";
+import { POLL_MS, type ServerObserver } from "./mysql-server-observer.ts";
+import { finalPosition } from "./primary-shutdown.ts";
+import { maintainSharedAccount } from "./replication-accounts.ts";
+import { attempt } from "./step-failures.ts";
+
+export function primarySteps(server: ServerObserver): Driven<PrimarySteps> {
+  const { host, resident } = server;
+  return {
+    // The binary log expires by age, whatever the replicas need.
+    retainLog: () => undefined,
+    admitReplicas: () =>
+      attempt(host, async () => maintainSharedAccount(host, await server.session())),
+    allow: (confirmers) => attempt(host, () => allow(server, confirmers)),
+    isAllowed: (confirmers) => isAllowed(server, confirmers),
+    isLimitedTo: (copies) => isLimitedTo(server, copies),
+    isEnforced: (confirmers) => isEnforced(server, confirmers).catch(() => false),
+    selectCurrent(copies) {
+      const isAlone = lastAllowed(server) === "alone";
+      const ready = server.currentReplicas.filter(({ isConfirming }) => isConfirming || !isAlone);
+      return copies.filter((copy) => ready.some(({ id }) => id === shortId(copy)));
+    },
+    // An acknowledged commit may be missing from the position for a moment, but not from the log.
+    async haveFlushed(copies) {
+      const logged = server.primary?.logged;
+      if (logged === undefined) return false;
+      await resident.replicas.ask(server, POLL_MS);
+      const complete = resident.replicas
+        .streaming()
+        .filter(({ kept }) => server.dialect.gtids.reaches(kept, logged));
+      return copies.every((copy) => complete.some(({ id }) => id === shortId(copy)));
+    },
+    // Commits end in the order of the log, so a confirmed write follows all that did not wait.
+    async checkpoint(tag) {
+      if (tag === undefined) return true;
+      if (!doCommitsWait(server) || server.primary?.foreignClients !== 0) return false;
+      if (resident.probe.confirmedTag !== tag && server.confirmingReplicas.length > 0)
+        await resident.probe.write(server, 500, tag);
+      return resident.probe.confirmedTag === tag;
+    },
+    prepareShutdown: () => undefined,
+    finalPosition: () => finalPosition(host),
+  };
+}

@@ -1,0 +1,171 @@
+/* Checks the premises of the guarantee in every monitor, and restores those that it can. */
+import { errorText } from "../../core/error-text.ts";
+import type { Millis } from "../../core/units.ts";
+import { joinMessages } from "../../model/agents/agent-report.ts";
+import type { ServerReview } from "../../replication/replication-steps.ts";
+import { announce } from "../common/agent-notices.ts";
+import { holdsWithin } from "../common/driver-attempts.ts";
+import { serveCopies } from "./backup-donor.ts";
+import { doCommitsWait, lastAllowed, makeCommitsWait } from "./confirming-replicas.ts";
+import { applyParameters } from "./defined-parameters.ts";
+import {
+  POLL_MS,
+  RECENT_MS,
+  type ServerObserver,
+  type StandbyFacts,
+} from "./mysql-server-observer.ts";
+import { durableVariables, isInForce, replicaSide, standbyVariables } from "./pinned-settings.ts";
+import { type PrimaryFacts, readSemiSync } from "./primary-facts.ts";
+import { admitWrites } from "./primary-promotion.ts";
+import { type Attachment, maintainStream } from "./replica-stream.ts";
+import { isConfirmingUser, maintainSharedAccount } from "./replication-accounts.ts";
+import { readSource } from "./source-view.ts";
+
+const PROBE_PAUSE_MS: Millis = 5_000;
+const SLOW_WRITE_MS: Millis = 5_000;
+/** How long the first monitor of a primary waits for a member, so that clients of the address are not refused. */
+const FIRST_MEMBER_MS: Millis = 2_000;
+
+export async function restoreSettings(server: ServerObserver): Promise<void> {
+  const { host, dialect, standby, primary } = server;
+  if (standby === undefined && primary === undefined) return;
+  const confirms = Number(isConfirmingUser(standby?.status?.user ?? ""));
+  const names = await server.enforce({
+    ...durableVariables(dialect),
+    ...(standby ? standbyVariables(dialect, server.launch.serverId) : dialect.primaryVariables),
+    [replicaSide(dialect)]: confirms,
+  });
+  if (primary && Array.isArray(lastAllowed(server)) && !doCommitsWait(server)) {
+    await makeCommitsWait(server);
+    names.push("the semi-synchronous settings");
+  }
+  const foreign = names.filter((name) => name !== replicaSide(dialect) || confirms);
+  if (foreign.length > 0)
+    announce(
+      host,
+      `restored ${foreign.join(", ")}, which somebody had changed | leave them to paceline`,
+    );
+}
+
+export async function reviewServer(server: ServerObserver): Promise<ServerReview> {
+  const { host, primary, standby } = server;
+  try {
+    const review = primary
+      ? await reviewPrimary(server, primary)
+      : standby && (await reviewStandby(server, standby));
+    if (review === undefined) return {};
+    if (host.files.has("password")) await maintainSharedAccount(host, await server.session());
+    return { ...review, warning: joinMessages(review.warning, await applyParameters(server)) };
+  } catch (error) {
+    return {
+      problem: `the server cannot be checked: ${errorText(error)} | see ${server.launch.log}`,
+    };
+  }
+}
+
+async function reviewPrimary(server: ServerObserver, facts: PrimaryFacts): Promise<ServerReview> {
+  const { host, resident } = server;
+  const donorError = facts.locks.copy ? serveCopies(host) : undefined;
+  if (donorError) announce(host, `no copy can be sent: ${donorError} | set another copy-port`);
+  if (!host.files.has("server-open")) {
+    if (!(await canConfirm(server))) {
+      const problem =
+        "writes are refused until a replica can confirm them | see the replicas in `paceline status`, or allow commits on one node with without-replica: continue";
+      return { problem, isCause: host.files.has("without-replica") };
+    }
+    await admitWrites(server);
+  }
+  const tables = await resident.engines.describe(server);
+  const writes = await reviewWrites(server, facts);
+  const warning = joinMessages(
+    writes.warning,
+    tables && `a failover or a new copy can lose rows of ${tables} | ALTER TABLE … ENGINE = InnoDB`,
+  );
+  if (facts.foreignClients === 0 || lastAllowed(server) === "alone") return { ...writes, warning };
+  const others = facts.readers.filter(({ user }) => !isConfirmingUser(user));
+  const problem = `a replica that is not a member acknowledges commits, so no node could take over (binary log readers: ${others.map(({ user, host }) => `${user}@${host}`).join(", ")}) | turn off semi-synchronous replication there, and reconnect it`;
+  return { problem, isCause: true, warning };
+}
+
+async function canConfirm(server: ServerObserver): Promise<boolean> {
+  const { files } = server.host;
+  const confirmers = lastAllowed(server);
+  if (confirmers === "alone") return true;
+  if (!confirmers?.length) return false;
+  const waitMs = files.has("server-awaited") ? 0 : FIRST_MEMBER_MS;
+  files.remember("server-awaited");
+  return await holdsWithin(waitMs, async () => {
+    const { isOn, clients } = await readSemiSync(await server.session());
+    return isOn && clients > 0;
+  });
+}
+
+/** One more write also releases a commit whose acknowledgement was lost. */
+async function reviewWrites(server: ServerObserver, facts: PrimaryFacts): Promise<ServerReview> {
+  const { host, dialect, variables } = server;
+  const { probe } = server.resident;
+  if (!facts.locks.probe) host.files.forget("server-probe");
+  const isSlow = facts.locks.probe && host.files.hasLasted("server-probe", SLOW_WRITE_MS);
+  // A write that no replica can receive would only make this copy diverge.
+  const canCommit = lastAllowed(server) === "alone" || server.confirmingReplicas.length > 0;
+  const isLost = server.hasLostAcknowledgement(facts);
+  if (canCommit && !facts.locks.probe && (probe.ageMs > PROBE_PAUSE_MS || isLost))
+    await probe.write(server, 0);
+  const see = `see SHOW PROCESSLIST and ${server.launch.log}`;
+  if (
+    !isInForce({ read_only: 0, [dialect.readOnlyDefault]: 0 }, variables) &&
+    host.files.hasLasted("server-read-only", 1_500)
+  )
+    return {
+      problem: `the primary has been made read-only | SET GLOBAL read_only = 0, ${dialect.readOnlyDefault} = 0`,
+    };
+  if (probe.error !== undefined)
+    return { problem: `a test write has failed: ${probe.error} | ${see}` };
+  if (!isSlow) return {};
+  return isLost && !facts.hasCommittingClients
+    ? {
+        warning:
+          "a replica has the last test write, but its acknowledgement was lost | the next commit ends this",
+      }
+    : { problem: `a test write has not been confirmed for several seconds | ${see}` };
+}
+
+async function reviewStandby(server: ServerObserver, facts: StandbyFacts): Promise<ServerReview> {
+  const { host, dialect, resident } = server;
+  const { status, applied, origin } = facts;
+  const { resource, self } = host.settings;
+  const reinit = `paceline resource reinit ${resource.replace(/-server$/, "")} ${self}`;
+  const attachment = host.role?.includes(" ")
+    ? host.recall<Attachment>("server-source")
+    : undefined;
+  let failure = host.files.recall("server-error");
+  if (attachment !== undefined) {
+    const options = { context: `${server.process} ${host.role}`, waitMs: POLL_MS };
+    await resident.source.ask(host, attachment.source, options, (session) =>
+      readSource(host, session),
+    );
+    const source =
+      resident.source.error === undefined ? resident.source.within(2 * RECENT_MS) : undefined;
+    if (source !== undefined) {
+      host.files.remember(
+        "server-errant",
+        dialect.gtids.errantIn(applied, source.logged, source.origin).join(", "),
+      );
+      await maintainStream(server, attachment, status, source).catch((error: unknown) => {
+        failure = errorText(error);
+      });
+    }
+  }
+  const errant =
+    host.files.recall("server-errant") ||
+    (dialect.gtids.hasStandbyWrites(applied, origin) && `origin ${origin}`);
+  const cause = status?.applierError || failure;
+  const problem =
+    (cause &&
+      `replication has failed: ${cause.slice(0, 400)} | see ${server.launch.log}; for a new copy: ${reinit}`) ||
+    (status?.filter &&
+      `${status.filter} keeps commits from this replica | remove the filter, and then: ${reinit}`) ||
+    (errant &&
+      `this replica has errant transactions, which the primary lacks (${errant}) | write only on the primary; to discard them: ${reinit}`);
+  return { problem: problem || undefined, isLastResort: Boolean(errant || status?.filter) };
+}

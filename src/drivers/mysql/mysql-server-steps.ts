@@ -1,0 +1,75 @@
+import { errorText } from "../../core/error-text.ts";
+import type { Peer } from "../../replication/replica-group.ts";
+import type { ServerSteps } from "../../replication/replication-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import { freeMegabytes } from "../common/data-owner.ts";
+import { succeeds } from "../common/driver-attempts.ts";
+import type { MysqlHost } from "./mysql-host.ts";
+import type { ServerObserver } from "./mysql-server-observer.ts";
+import { restoreSettings, reviewServer } from "./mysql-server-review.ts";
+import { quiesce } from "./primary-shutdown.ts";
+import { lastLaunch, launch } from "./server-launch.ts";
+import { firstError } from "./server-options.ts";
+
+const FREE_MEGABYTES_MIN = 16;
+
+export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
+  const { host } = server;
+  const { files } = host;
+  return {
+    observe: () => server.observe(),
+    async launch(_, tail) {
+      try {
+        await launch(host, tail === "discard");
+        return true;
+      } catch (error) {
+        files.remember("launch-error", errorText(error));
+        return false;
+      }
+    },
+    isStarting: () => server.isStarting(),
+    async shutDown(mode) {
+      if (mode === "fast" && host.role === "primary") await succeeds(() => quiesce(server));
+      return await succeeds(() => host.end(mode));
+    },
+    async refreshSettings(peers) {
+      notePeers(host, peers);
+      return await restoreSettings(server).then(() => undefined, errorText);
+    },
+    reviewServer: () => reviewServer(server),
+    hasSpace: () => freeMegabytes(host.data) >= FREE_MEGABYTES_MIN,
+    logFile: () => lastLaunch(host)?.log ?? "the server's error log",
+    diagnose: async () => ({
+      reason: files.recall("launch-error") || (await lastError(host)),
+      needsCopy: false,
+    }),
+    hasPassword: () => Boolean(files.recall("password")),
+    storePassword: (password) =>
+      succeeds(
+        () =>
+          files.recall("password") === password ||
+          files.share("password", password, { uid: 0, gid: 0 }),
+      ),
+  };
+}
+
+/** An observation precedes the record, so it uses the peers of the previous call. */
+function notePeers(host: MysqlHost, peers: readonly Peer[]): void {
+  const running = peers.filter(
+    ({ name, port, phase }) =>
+      name !== host.settings.self && port !== undefined && phase !== "offline",
+  );
+  host.remember(
+    "peers",
+    running.map(({ name, addresses, port, copy }) => ({ name, addresses, port, copy })),
+  );
+}
+
+/** The first error of the last start. */
+async function lastError(host: MysqlHost): Promise<string> {
+  const log = await host.owner
+    .run(["tail", "-n", "100", lastLaunch(host)?.log ?? ""])
+    .catch(() => "");
+  const last = log.split(/^.* as process \d+$/m).at(-1)!;
+  return firstError(last.includes("[ERROR]") ? last : host.files.lines("launch-output").join("\n"));
+}

@@ -1,0 +1,85 @@
+import { countText } from "../../core/count-text.ts";
+import type { Peer } from "../../replication/replica-group.ts";
+import type { StandbySteps, Unreachable } from "../../replication/replication-steps.ts";
+import type { Driven } from "../common/agent-calls.ts";
+import { announce } from "../common/agent-notices.ts";
+import { succeeds } from "../common/driver-attempts.ts";
+import { endClientSessions, IS_SYSTEM, listSessions } from "./client-sessions.ts";
+import type { ServerObserver } from "./mysql-server-observer.ts";
+import { connectionProblem } from "./peer-sessions.ts";
+import { promote } from "./primary-promotion.ts";
+import { releaseSource } from "./relay-drain.ts";
+import { type Attachment, connectTo, isContainedIn } from "./replica-stream.ts";
+import { askSource } from "./source-view.ts";
+import { attempt } from "./step-failures.ts";
+
+export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
+  const { host } = server;
+  const follow = (role: string, attachment: Attachment): Promise<boolean> =>
+    attempt(host, async () => {
+      host.setRole("detaching");
+      if (!(await connectTo(server, attachment))) return false;
+      host.remember("server-source", attachment);
+      host.setRole(role);
+      return true;
+    });
+  const compare = <Result>(source: Peer, judge: (isContained: boolean) => Result) =>
+    askSource(host, source)
+      .then(async (view) => judge(await isContainedIn(server, view)))
+      .catch(
+        (error: unknown): Unreachable => ({
+          kind: "unreachable",
+          problem: connectionProblem(source, error),
+        }),
+      );
+  return {
+    detach: () => attempt(host, () => detach(server)),
+    attach: (source, copy, tag) => follow(tag, { source, copy }),
+    isAttached: (tag) => host.role === tag,
+    wasAttached: () => host.role !== "primary" && host.files.has("server-source"),
+    fetchFrom: (source) => follow("fetching", { source }),
+    checkHistory: (source) =>
+      compare(source, (isContained) =>
+        isContained ? { kind: "ready" } : { kind: "copy", source },
+      ),
+    // A replica that was left attached may have received a later timeline on top of transactions that were discarded.
+    checkOrigin: (source) =>
+      compare(source, (isContained) => ({ kind: isContained ? "same" : "unproven" })),
+    // The log cannot be read, and need not be, while the server starts.
+    newestTimeline: () => undefined,
+    checkStream: (source) =>
+      compare(source, (isContained) =>
+        isContained && !host.files.has("server-refused-twice")
+          ? { kind: "ready" }
+          : { kind: "copy", source },
+      ),
+    trimLog: () => false,
+    promote: async () => void (await attempt(host, () => promote(server))),
+  };
+}
+
+async function detach(server: ServerObserver): Promise<boolean> {
+  const { host, standby } = server;
+  if (standby === undefined) return false;
+  if (host.role === "detached" && standby.status === undefined) return true;
+  host.setRole("detaching");
+  if (!(await releaseSource(server, "apply"))) {
+    await succeeds(() => endConflicts(server));
+    return false;
+  }
+  host.setRole("detached");
+  return true;
+}
+
+/** The servers do not say who holds the lock that the applier waits for, so all sessions end. */
+async function endConflicts(server: ServerObserver): Promise<void> {
+  const waiting = await listSessions(server, `${IS_SYSTEM} AND state LIKE 'Waiting for % lock'`);
+  const [rows] = await server.sql("SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'");
+  if (waiting.length === 0 && rows?.["Value"] === "0") return;
+  const count = await endClientSessions(server);
+  if (count === 0) return;
+  announce(
+    server.host,
+    `ended ${countText(count, "session")}, because a lock held up replication during a change of the primary | run the interrupted queries again`,
+  );
+}

@@ -1,0 +1,84 @@
+/*
+ * Any semi-synchronous replica can acknowledge a commit, and the primary has no list of them. Accounts take its place.
+ * A replica acknowledges only while it streams as `paceline_ID`, and the primary has such an account only for the
+ * copies that may confirm. Other replicas, and the drivers, use `paceline`. No change of an account is replicated.
+ */
+import { createHash } from "node:crypto";
+import type { CopyId } from "../../replication/database-record.ts";
+import { asPassword } from "./agent-account.ts";
+import { shortId } from "./mysql-copy-label.ts";
+import type { MysqlHost } from "./mysql-host.ts";
+import { literal, type SqlSession } from "./mysql-sql-session.ts";
+import type { Dialect } from "./sql-dialect.ts";
+
+export const SHARED_USER = "paceline";
+
+export function confirmingUser(copy: CopyId): string {
+  return `paceline_${shortId(copy)}`;
+}
+
+export function isConfirmingUser(user: string): boolean {
+  return /^paceline_[0-9a-f]{8}$/.test(user);
+}
+
+export function replicationPassword({ files }: MysqlHost): string {
+  const secret = files.recall("password");
+  if (!secret) throw new Error("the password for replication is not known yet");
+  return asPassword(createHash("sha256").update(secret).digest());
+}
+
+export function tlsMode(host: MysqlHost): string {
+  return host.parameter("replication_tls") ?? "prefer";
+}
+
+/** The shared account may read this too, to learn whether its server may confirm. */
+export async function listConfirmingUsers(
+  session: SqlSession,
+  dialect: Dialect,
+): Promise<string[]> {
+  const rows = await session.query(
+    `SELECT User AS name FROM ${dialect.accountTable} WHERE User LIKE 'paceline%'`,
+  );
+  return rows.map(({ name }) => name!).filter(isConfirmingUser);
+}
+
+export async function createAccount(
+  host: MysqlHost,
+  session: SqlSession,
+  user: string,
+): Promise<void> {
+  const { replicaPrivileges, accountTable } = host.dialect;
+  const account = `${user}@'%'`;
+  const transport = tlsMode(host) === "prefer" ? "NONE" : "SSL";
+  await dropAccount(session, user);
+  await session.query(
+    `CREATE USER ${account} IDENTIFIED BY ${literal(replicationPassword(host))} REQUIRE ${transport} PASSWORD EXPIRE NEVER`,
+  );
+  const privileges = user === SHARED_USER ? replicaPrivileges : "REPLICATION SLAVE";
+  await session.query(`GRANT ${privileges} ON *.* TO ${account}`);
+  if (user === SHARED_USER)
+    await session.query(`GRANT SELECT (User) ON ${accountTable} TO ${account}`);
+}
+
+export async function dropAccount(session: SqlSession, user: string): Promise<void> {
+  await session.query(`DROP USER IF EXISTS ${user}@'%'`);
+}
+
+/** Creates the shared account again if its settings have changed, or if a restored dump has replaced it. */
+export async function maintainSharedAccount(host: MysqlHost, session: SqlSession): Promise<void> {
+  const { accountTable, credentials, name } = host.dialect;
+  const describe = async (): Promise<string> => {
+    const [row] = await session.query(
+      `SELECT ${credentials} AS value FROM ${accountTable} WHERE User = '${SHARED_USER}' AND Host = '%'`,
+    );
+    const facts = [row?.["value"], replicationPassword(host), tlsMode(host)];
+    return createHash("sha256").update(facts.join()).digest("hex");
+  };
+  if (host.files.recall("account") === (await describe())) return;
+  // A standby stays read-only for clients, and its next review would restore this after a failure.
+  const isRefused = name === "MySQL" && host.role !== "primary";
+  if (isRefused) await session.query("SET GLOBAL super_read_only = 0");
+  await createAccount(host, session, SHARED_USER);
+  host.files.remember("account", await describe());
+  if (isRefused) await session.query("SET GLOBAL super_read_only = 1");
+}
