@@ -80,7 +80,11 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
       copy_command: TEXT,
       max_lag: TEXT,
     },
-    mysql: { ...REPLICATED, copy_port: NUMBER },
+    mysql: {
+      ...REPLICATED,
+      copy_port: NUMBER,
+      replication_tls: { type: "select", choices: ["prefer", "require", "verify-ca"] },
+    },
     stateful: { ...TRYOUT, score_unpromoted: NUMBER, score_promoted: NUMBER },
     dummy: { ...TRYOUT, fake: TEXT, password: TEXT },
     redis: { config: TEXT, user: TEXT, bin: TEXT, client_bin: TEXT, nodes: TEXT },

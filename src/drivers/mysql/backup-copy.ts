@@ -1,6 +1,6 @@
 /* Receives a copy of a MariaDB primary. */
 import { once } from "node:events";
-import { mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { addAbortSignal } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { TLSSocket } from "node:tls";
@@ -51,6 +51,13 @@ export async function takeBackup(
       );
     });
   owner.act(() => rmSync(`${directory}/.paceline`, { recursive: true, force: true }));
+  const link = readdirSync(directory, { recursive: true, encoding: "utf8" }).find((name) =>
+    name.endsWith(".isl"),
+  );
+  if (link !== undefined)
+    throw new Error(
+      `${link.slice(0, -4)} has a DATA DIRECTORY, and cannot be copied | move that table into the data directory`,
+    );
   const info = ["mariadb_backup", "xtrabackup"].map((name) =>
     readText(`${directory}/${name}_binlog_info`),
   );

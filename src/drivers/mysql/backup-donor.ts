@@ -13,6 +13,7 @@ import type { MysqlHost } from "./mysql-host.ts";
 import { lastLaunch } from "./server-launch.ts";
 
 const IDLE_MS = 15_000;
+const STALL_MS = 15_000;
 
 export function copyPort(host: MysqlHost): number {
   return Number(host.parameter("copy_port") ?? 4444);
@@ -34,6 +35,8 @@ export async function runDonor(host: MysqlHost): Promise<void> {
   const server = createStreamServer(host.files.recall("password")!, (socket) => {
     active++;
     socket.setKeepAlive(true, 5_000);
+    // A receiver that is frozen or has lost power closes nothing.
+    socket.setTimeout(STALL_MS).on("timeout", () => socket.writableLength > 0 && socket.destroy());
     void pipeline(backup(host, socket), socket)
       .catch(() => undefined)
       .then(() => {

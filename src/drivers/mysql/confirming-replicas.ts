@@ -3,6 +3,7 @@ import type { Confirmers, CopyId } from "../../replication/database-record.ts";
 import type { Peer } from "../../replication/replica-group.ts";
 import { holdsWithin } from "../common/driver-attempts.ts";
 import { endSessions, listSessions, type ServerSession } from "./client-sessions.ts";
+import type { LocalServer } from "./local-server.ts";
 import type { ServerObserver } from "./mysql-server-observer.ts";
 import { isInForce, sourceSide, waitingVariables } from "./pinned-settings.ts";
 import { readSemiSync } from "./primary-facts.ts";
@@ -53,7 +54,7 @@ export async function allow(server: ServerObserver, confirmers: Confirmers): Pro
 }
 
 /** Afterwards, the counter of unconfirmed commits shows whether any has not waited. */
-export async function makeCommitsWait(server: ServerObserver): Promise<void> {
+export async function makeCommitsWait(server: LocalServer): Promise<void> {
   const { dialect, host } = server;
   const session = await server.session();
   await server.enforce(waitingVariables(dialect));

@@ -65,7 +65,7 @@ function inspectData(host: MysqlHost): UnlabelledData {
   if (entries.length === 0) return { phase: "empty" };
   if (!existsSync(`${data}/mysql`)) return { phase: "damaged" };
   const wasManaged = entries.includes(LABEL_FILE);
-  const isReplica = entries.some((name) => /master.*\.info$|relay.*\.index$/.test(name));
+  const isReplica = entries.some((name) => /^master.*\.info$|relay.*\.index$/.test(name));
   return {
     phase: isReplica && !wasManaged ? "duplicate" : "original",
     system: createHash("sha256")

@@ -47,12 +47,16 @@ export function standbySteps(server: ServerObserver): Driven<StandbySteps> {
       compare(source, (isContained) => ({ kind: isContained ? "same" : "unproven" })),
     // The log cannot be read, and need not be, while the server starts.
     newestTimeline: () => undefined,
-    checkStream: (source) =>
-      compare(source, (isContained) =>
-        isContained && !host.files.has("server-refused-twice")
-          ? { kind: "ready" }
-          : { kind: "copy", source },
-      ),
+    checkStream(source) {
+      const status = server.standby?.status;
+      // A new copy would not help a receiver that cannot connect.
+      if (status?.receiver === "connecting" && status.receiverError)
+        return { kind: "unreachable", problem: connectionProblem(source, status.receiverError) };
+      const isRefused = host.files.has("server-refused-twice");
+      return compare(source, (isContained) =>
+        isContained && !isRefused ? { kind: "ready" } : { kind: "copy", source },
+      );
+    },
     trimLog: () => false,
     promote: async () => void (await attempt(host, () => promote(server))),
   };

@@ -3,6 +3,7 @@ import { errorText } from "../../core/error-text.ts";
 import { announce } from "../common/agent-notices.ts";
 import { openLocal } from "./agent-account.ts";
 import { endClientSessions } from "./client-sessions.ts";
+import { makeCommitsWait } from "./confirming-replicas.ts";
 import { timelineOf } from "./gtid-position.ts";
 import type { LocalServer } from "./local-server.ts";
 import { amendLabel } from "./mysql-copy-label.ts";
@@ -47,6 +48,8 @@ export async function promote(server: LocalServer): Promise<void> {
   } finally {
     session.quit();
   }
+  // No replica can acknowledge yet.
+  await makeCommitsWait(server);
   host.files.forget("server-source", "server-errant");
   host.setRole("primary");
 }

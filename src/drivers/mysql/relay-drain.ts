@@ -54,14 +54,18 @@ async function stopApplier(server: LocalServer): Promise<void> {
   const status = await statusOf(server);
   if (!status?.isApplying) return;
   if (server.dialect.name === "MySQL") {
-    const busy = await server.sql(
-      `SELECT t.processlist_id AS id FROM performance_schema.replication_applier_status_by_worker w
-        JOIN performance_schema.threads t USING (thread_id) WHERE w.applying_transaction <> ''`,
-    );
-    const ids = ["0", ...busy.map(({ id }) => id)].join();
+    const ids = ["0", ...(await busyWorkers(server))].join();
     await endSessions(server, await listSessions(server, `id IN (${ids})`));
   }
   await server.sql("STOP REPLICA SQL_THREAD", STOP_MS);
+}
+
+async function busyWorkers(server: LocalServer): Promise<string[]> {
+  const rows = await server.sql(
+    `SELECT t.processlist_id AS id FROM performance_schema.replication_applier_status_by_worker w
+      JOIN performance_schema.threads t USING (thread_id) WHERE w.applying_transaction <> ''`,
+  );
+  return rows.map(({ id }) => id!);
 }
 
 /** An applier that has failed would only fill the log. */
@@ -97,7 +101,11 @@ async function drainMysql(server: LocalServer): Promise<boolean> {
   if (status === undefined || !(status.user === SHARED_USER || isConfirmingUser(status.user)))
     return true;
   const hasAll = isSubset(status.received, (await server.histories()).applied);
-  if (status.isApplying) return hasAll && status.isIdle;
+  if (status.isApplying) {
+    if (!hasAll || !status.isIdle) return false;
+    // The set may be empty after a start, and the workers may be behind their coordinator.
+    return status.received !== "" || (await busyWorkers(server)).length === 0;
+  }
   // After a start, an empty set may mean that the relay log has not been read.
   if (hasAll && status.received !== "") return true;
   if (mayStartApplier(server)) await startThreads(server, "START REPLICA SQL_THREAD");
@@ -107,7 +115,9 @@ async function drainMysql(server: LocalServer): Promise<boolean> {
 /** In GTID mode, starting the applier alone would discard the relay log. So it is started at a file position. */
 async function drainMariadb(server: LocalServer): Promise<boolean> {
   const status = await statusOf(server);
-  const applied = parseGtids((await server.histories()).applied);
+  // A transaction without any effect may not reach the binary log.
+  const [{ position = "" } = {}] = await server.sql("SELECT @@global.gtid_slave_pos AS position");
+  const applied = parseGtids(`${(await server.histories()).applied},${position}`);
   const isRunning = status?.isApplying === true && status.delaySeconds === 0;
   if (isRunning && status.user !== NO_USER)
     return parseGtids(status.received).every((each) => hasGtid(applied, each));

@@ -58,7 +58,7 @@ export async function connectTo(server: LocalServer, attachment: Attachment): Pr
     SOURCE_DELAY: 0,
     SOURCE_SSL: Number(source.usesTls),
     SOURCE_SSL_CA: mode.startsWith("verify-") ? (host.parameter("replication_ca_file") ?? "") : "",
-    SOURCE_SSL_VERIFY_SERVER_CERT: Number(mode === "verify-full"),
+    SOURCE_SSL_VERIFY_SERVER_CERT: 0,
   }).map(([name, value]) => `${dialect.term(name)} = ${literal(value)}`);
   await server.sql(`${dialect.changeSource} ${options.join(", ")}, ${dialect.byGtid}`);
   await startThreads(server, "START REPLICA");

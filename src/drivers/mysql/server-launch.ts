@@ -97,11 +97,13 @@ function newServerId(): number {
 }
 
 /** Every write is logged with a GTID, and nothing is replicated before the agent has read the relay log. */
-function loggingOptions({ dialect }: MysqlHost, { binlog }: ServerPaths): Variables {
+function loggingOptions({ dialect, data }: MysqlHost, { binlog }: ServerPaths): Variables {
   return {
     log_bin: binlog,
     [dialect.term("log_replica_updates")]: 1,
     [dialect.term("skip_replica_start")]: 1,
+    relay_log: `${data}/${RELAY_LOG}`,
+    relay_log_index: `${data}/${RELAY_LOG}.index`,
     relay_log_recovery: 0,
     ...(dialect.name === "MySQL" && { gtid_mode: "ON", enforce_gtid_consistency: "ON" }),
   };
@@ -126,8 +128,6 @@ function pinnedOptions(host: MysqlHost, facts: Launch, options: Options, id: str
     // The primary learns from this which copy it is talking to.
     report_user: id,
     skip_networking: 0,
-    relay_log: `${data}/${RELAY_LOG}`,
-    relay_log_index: `${data}/${RELAY_LOG}.index`,
     max_relay_log_size: "16M",
     ...loggingOptions(host, facts),
     ...durableVariables(dialect),
