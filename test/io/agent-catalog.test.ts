@@ -29,6 +29,7 @@ test("our own agents are listed, helpers and what is not executable are not", ()
   const agents = listAgents({ agentDirs: [dir, OWN_AGENT_DIR, "/nowhere"], ocfRoot: "/nowhere" });
   expect(agents.map((each) => `${each.provider}:${each.type}`)).toEqual([
     "paceline:dummy",
+    "paceline:mysql",
     "paceline:one",
     "paceline:postgresql",
     "paceline:provider-address",

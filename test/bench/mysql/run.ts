@@ -1,0 +1,97 @@
+/* The commit rate, and the time without a confirmed write, under the MariaDB example, Galera and Group Replication. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { run, until } from "../../../src/tools/lab/lab-commands.ts";
+import { longestGapMs, now } from "../../drills/databases/confirmed-writes.ts";
+import { MYSQL, MYSQL_BIN } from "../../drills/databases/drilled-mysql.ts";
+import { WritingClients } from "../../drills/databases/writing-clients.ts";
+import { table } from "../bench-table.ts";
+import {
+  awaitHealthy,
+  type Contender,
+  createLab,
+  PAIRS,
+  PATIENCE_MS,
+} from "./replicated-servers.ts";
+
+const COMMITS = 4_000;
+
+async function commitRate(namespace: string, host: string): Promise<number> {
+  const { stdout, stderr } = await run("ip", [
+    ...[
+      "netns",
+      "exec",
+      namespace,
+      "mariadb-slap",
+      "--no-defaults",
+      `-h${host}`,
+      "-uadmin",
+      "-padmin",
+    ],
+    ...["--create-schema=shop", "--no-drop", "--concurrency=8", `--number-of-queries=${COMMITS}`],
+    "--query=INSERT INTO written VALUES (uuid())",
+  ]);
+  const seconds = /Average number of seconds.*: ([\d.]+)/.exec(stdout)?.[1];
+  if (seconds === undefined || stderr !== "") throw new Error(`mariadb-slap has failed: ${stderr}`);
+  return COMMITS / Number(seconds);
+}
+
+async function measure(contender: Contender) {
+  const lab = createLab(contender);
+  try {
+    await contender.start(lab);
+    const rate = await commitRate(lab.clientNamespace, contender.hosts[0]!);
+    if (contender.isOurs) await awaitHealthy(lab.nodes[0]!);
+    const clients = new WritingClients(lab, "mysql", 10);
+    const nextWrite = async (): Promise<void> => {
+      const since = now();
+      await until(
+        "a write is confirmed",
+        async () => (clients.confirmed.at(-1)?.sentAt ?? 0) > since,
+        PATIENCE_MS,
+      );
+    };
+    const gapOf = async (fault: () => Promise<unknown>): Promise<number> => {
+      await nextWrite();
+      const begun = now();
+      await fault();
+      await sleep(1_000);
+      await nextWrite();
+      return longestGapMs(clients.confirmed, begun) / 1_000;
+    };
+    for (const host of contender.hosts) clients.ensure(host, lab.clientNamespace, host);
+    const [first, second] = lab.nodes;
+    const switchOver = async (): Promise<void> => {
+      const { code, stderr } = await first!.paceline("resource", "switchover", "db", second!.name);
+      if (code !== 0) throw new Error(stderr);
+      await awaitHealthy(first!);
+    };
+    const switchover = contender.isOurs && (await gapOf(switchOver));
+    const writer = contender.isOurs ? second! : first!;
+    const power = await gapOf(() => {
+      lab.setCable(writer, false);
+      return writer.crash();
+    });
+    process.stderr.write(`${contender.name}: ${JSON.stringify({ rate, switchover, power })}\n`);
+    return { rate, switchover, power };
+  } finally {
+    lab.close();
+  }
+}
+
+const rows = [["one sample", "commits/s", "switchover, s", "power loss, s", "ratio to the peer"]];
+for (const pair of PAIRS.filter(
+  ([{ database }]) => database !== MYSQL || MYSQL_BIN !== undefined,
+)) {
+  const results = [await measure(pair[0]), await measure(pair[1])];
+  for (const [index, { rate, switchover, power }] of results.entries()) {
+    const ratio = (power / results[1]!.power).toFixed(2);
+    rows.push([
+      pair[index]!.name,
+      rate.toFixed(0),
+      switchover?.toFixed(1) ?? "",
+      power.toFixed(1),
+      ratio,
+    ]);
+  }
+}
+process.stdout.write(`${table(rows)}\n`);

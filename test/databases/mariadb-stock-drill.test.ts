@@ -1,0 +1,69 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { ROOT } from "../../src/tools/build/checkout.ts";
+import { DatabaseCluster } from "../drills/databases/database-cluster.ts";
+import type { DrilledDatabase } from "../drills/databases/drilled-database.ts";
+import {
+  asRoot,
+  createMariadb,
+  MARIADB,
+  SCHEMA,
+  tryAsRoot,
+} from "../drills/databases/drilled-mysql.ts";
+import { DRILL_KINDS } from "../drills/drill-kinds.ts";
+import { BRIDGE_FILTER, LOOP_DEVICES, lacks } from "../support/prerequisites.ts";
+import { needsOf } from "./mysql-lab.ts";
+
+const example = join(ROOT, "test/databases/mariadb-stock.yaml");
+const NEEDS = [
+  ...needsOf("MariaDB"),
+  BRIDGE_FILTER,
+  LOOP_DEVICES,
+  "/usr/lib/ocf/resource.d/heartbeat/mariadb",
+  "bc",
+];
+
+/** Prepared as the comments of that definition say. */
+const STOCK: DrilledDatabase = {
+  ...MARIADB,
+  example,
+  hasOnePrimary: false,
+  install(host) {
+    MARIADB.install(host);
+    createMariadb(host);
+    const commands = readFileSync(example, "utf8")
+      .match(/(?<=^# {3}).*/gm)!
+      .join("\n");
+    const prepare = ["sh", join(ROOT, "test/databases/prepare-example.sh"), commands];
+    const env = { ...process.env, N: /hostname node(\d)/.exec(host.commands)![1] };
+    execFileSync(
+      "unshare",
+      ["--mount", "--uts", "--net", "sh", "-c", `${host.commands} && exec "$@"`, "sh", ...prepare],
+      { env },
+    );
+  },
+  async admitClients(node) {
+    const [state] = (await tryAsRoot(node, ["SELECT @@read_only AS value"])) ?? [];
+    // A privileged client would write to the replicas.
+    if (state?.["value"] === "0")
+      await tryAsRoot(node, [...SCHEMA.slice(0, -1), "GRANT INSERT ON shop.* TO admin"]);
+    return (await tryAsRoot(node, ["SHOW GRANTS FOR admin"])) !== undefined;
+  },
+};
+
+describe.skipIf(lacks(...NEEDS))("the database drill", { timeout: 600_000 }, () => {
+  test("finds the commits that the stock MariaDB agent loses when the replicas lag", async () => {
+    const kind = DRILL_KINDS.find(({ name }) => name === "mariadb-unfenced")!;
+    const cluster = new DatabaseCluster(kind, (text) => text, STOCK);
+    onTestFinished(() => cluster.close());
+    await cluster.start();
+    for (const node of cluster.nodes) {
+      const [state] = await asRoot(node, ["SELECT @@read_only AS value"]);
+      if (state!["value"] === "1")
+        await asRoot(node, ["STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 30", "START SLAVE"]);
+    }
+    await expect(cluster.failOver("power-cut")).rejects.toThrow(/has lost \d+ confirmed writes/);
+  });
+});
