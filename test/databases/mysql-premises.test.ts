@@ -46,6 +46,10 @@ for (const engine of ENGINES) {
       const db = new MysqlLab(engine, ["never-confirm: [node3]", "without-replica: wait"]);
       for (const node of db.nodes) node.start();
       const [primary, , outsider] = db.nodes;
+      await db.until("both replicas follow", async () => {
+        const rows = (await primary!.report())?.resources;
+        return rows?.filter((row) => row.replication?.state === "following").length === 2;
+      });
       await db.healthy(primary!);
       await succeed(primary!.paceline("node", "maintenance", "node3"));
       const enable = db.term("SET GLOBAL rpl_semi_sync_replica_enabled = 1");
