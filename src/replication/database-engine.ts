@@ -8,6 +8,8 @@ export interface DatabaseEngine {
   readonly logName: string;
   /** The parts of the message that refuses to adopt contents that are not replicated. */
   readonly unreplicated: Readonly<Record<"risk" | "remedy" | "otherwise", string>>;
+  /** A standby can create its account for replication only while it starts. */
+  readonly needsPasswordToStart?: boolean;
   /** Whether a copy at `a` has every confirmed commit of a copy at `b`. It may be false in both directions. */
   includes(a: Position, b: Position): boolean;
   /** Every promotion begins a timeline with a higher number. */

@@ -3,6 +3,7 @@
  * new copy. It may also discard confirmed commits, so it is allowed only when a successor has them all.
  */
 import type { DatabaseInstance } from "./database-instance.ts";
+import { loadPassword } from "./replication-password.ts";
 import { type Procedure, step } from "./replication-steps.ts";
 import { electionObstacle } from "./vote-count.ts";
 
@@ -24,5 +25,6 @@ export function* launchStandby(
       if (!(yield* step("hasLasted", "successor", SUCCESSOR_MS))) return "postponed";
     }
   }
+  if (db.engine.needsPasswordToStart) yield* loadPassword(db);
   return (yield* step("launch", group.peers, tail)) ? "launched" : "failed";
 }

@@ -3,18 +3,20 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
 import { DatabaseCluster } from "../drills/databases/database-cluster.ts";
 import type { DrilledDatabase } from "../drills/databases/drilled-database.ts";
 import {
   asRoot,
   createMariadb,
   MARIADB,
+  openAsRoot,
   SCHEMA,
   tryAsRoot,
 } from "../drills/databases/drilled-mysql.ts";
 import { DRILL_KINDS } from "../drills/drill-kinds.ts";
 import { BRIDGE_FILTER, LOOP_DEVICES, lacks } from "../support/prerequisites.ts";
-import { needsOf } from "./mysql-lab.ts";
+import { needsOf, valueOn } from "./mysql-lab.ts";
 
 const example = join(ROOT, "test/databases/mariadb-stock.yaml");
 const NEEDS = [
@@ -59,11 +61,25 @@ describe.skipIf(lacks(...NEEDS))("the database drill", { timeout: 600_000 }, () 
     const cluster = new DatabaseCluster(kind, (text) => text, STOCK);
     onTestFinished(() => cluster.close());
     await cluster.start();
-    for (const node of cluster.nodes) {
-      const [state] = await asRoot(node, ["SELECT @@read_only AS value"]);
-      if (state!["value"] === "1")
-        await asRoot(node, ["STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 30", "START SLAVE"]);
+    const roles = await Promise.all(cluster.nodes.map((node) => valueOn(node, "@@read_only")));
+    const primary = cluster.nodes[roles.indexOf("0")]!;
+    // Replicas that stop at different transactions would block the failover instead.
+    const lock = await openAsRoot(primary);
+    await lock.query("LOCK TABLES shop.written READ");
+    const position = await valueOn(primary, "@@gtid_binlog_pos");
+    for (const node of cluster.nodes.filter((each) => each !== primary)) {
+      await until(
+        "it has caught up",
+        async () => (await valueOn(node, "@@gtid_slave_pos")) === position,
+      );
+      await asRoot(node, ["STOP SLAVE", "CHANGE MASTER TO MASTER_DELAY = 600", "START SLAVE"]);
     }
+    const before = cluster.counts["confirmed writes"]!;
+    lock.quit();
+    await until(
+      "more writes are confirmed",
+      async () => cluster.counts["confirmed writes"]! > before + 100,
+    );
     await expect(cluster.failOver("power-cut")).rejects.toThrow(/has lost \d+ confirmed writes/);
   });
 });

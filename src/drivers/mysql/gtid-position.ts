@@ -49,6 +49,7 @@ export const GTID_ENGINE: DatabaseEngine = {
     remedy: "convert them to InnoDB",
     otherwise: "or accept that",
   },
+  needsPasswordToStart: true,
   timelineOf,
   // Timelines form a single chain (rule 5).
   includes: (a, b) =>

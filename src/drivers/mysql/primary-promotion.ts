@@ -17,12 +17,15 @@ const WRITE_MS = 20_000;
 /** Begins a timeline on a detached standby. It stays read-only until `admitWrites`. */
 export async function promote(server: LocalServer): Promise<void> {
   const { host, dialect, launch } = server;
-  await server.enforce({ [dialect.readOnlyDefault]: 1, ...dialect.primaryVariables });
+  await server.enforce({ [dialect.readOnlyDefault]: 1 });
+  // They could write before the marker, or hold a lock that delays it.
+  await endClientSessions(server);
+  await server.enforce(dialect.primaryVariables);
   // A copy has the accounts of the primary that it was made from.
   for (const user of await listConfirmingUsers(await server.session(), dialect))
     await dropAccount(await server.session(), user);
   await server.enforce({ [replicaSide(dialect)]: 0 });
-  // They would keep writing in the standby's domain, or hold a lock that delays the marker.
+  // Those that were opened meanwhile would keep the standby's domain.
   await endClientSessions(server);
   amendLabel(host, { wasPrimary: true });
   // MariaDB writes this file at a clean shutdown, which an older one must not feign.

@@ -7,7 +7,7 @@ import { basename } from "node:path";
 import type { Millis } from "../../core/units.ts";
 import { holdsWithin } from "../common/driver-attempts.ts";
 import { readText } from "../common/runtime-files.ts";
-import { endSessions, listSessions } from "./client-sessions.ts";
+import { endClientSessions, endSessions, listSessions } from "./client-sessions.ts";
 import type { LocalServer } from "./local-server.ts";
 import { hasGtid, parseGtids } from "./mariadb-gtids.ts";
 import { isSubset } from "./mysql-gtids.ts";
@@ -83,7 +83,9 @@ export async function startThreads(server: LocalServer, statement: string): Prom
       ? await server.sql("SELECT @@slave_parallel_threads AS workers")
       : [];
   if (workers === "0") return void (await server.sql(statement, STOP_MS));
-  await server.sql("SET GLOBAL tx_read_only = 0");
+  await server.sql(
+    "SET @newest = (SELECT max(id) FROM information_schema.processlist), GLOBAL tx_read_only = 0",
+  );
   try {
     await server.sql(statement, STOP_MS);
     await holdsWithin(1_000, async () => {
@@ -92,6 +94,7 @@ export async function startThreads(server: LocalServer, statement: string): Prom
     });
   } finally {
     await server.sql("SET GLOBAL tx_read_only = 1");
+    await endClientSessions(server, "id > @newest");
   }
 }
 

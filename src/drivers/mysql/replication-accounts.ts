@@ -42,22 +42,27 @@ export async function listConfirmingUsers(
   return rows.map(({ name }) => name!).filter(isConfirmingUser);
 }
 
+export function accountStatements(host: MysqlHost, user: string): string[] {
+  const { replicaPrivileges, accountTable } = host.dialect;
+  const account = `${user}@'%'`;
+  const transport = tlsMode(host) === "prefer" ? "NONE" : "SSL";
+  const grants =
+    user === SHARED_USER
+      ? [`${replicaPrivileges} ON *.*`, `SELECT (User) ON ${accountTable}`]
+      : ["REPLICATION SLAVE ON *.*"];
+  return [
+    `DROP USER IF EXISTS ${account}`,
+    `CREATE USER ${account} IDENTIFIED BY ${literal(replicationPassword(host))} REQUIRE ${transport} PASSWORD EXPIRE NEVER`,
+    ...grants.map((each) => `GRANT ${each} TO ${account}`),
+  ];
+}
+
 export async function createAccount(
   host: MysqlHost,
   session: SqlSession,
   user: string,
 ): Promise<void> {
-  const { replicaPrivileges, accountTable } = host.dialect;
-  const account = `${user}@'%'`;
-  const transport = tlsMode(host) === "prefer" ? "NONE" : "SSL";
-  await dropAccount(session, user);
-  await session.query(
-    `CREATE USER ${account} IDENTIFIED BY ${literal(replicationPassword(host))} REQUIRE ${transport} PASSWORD EXPIRE NEVER`,
-  );
-  const privileges = user === SHARED_USER ? replicaPrivileges : "REPLICATION SLAVE";
-  await session.query(`GRANT ${privileges} ON *.* TO ${account}`);
-  if (user === SHARED_USER)
-    await session.query(`GRANT SELECT (User) ON ${accountTable} TO ${account}`);
+  for (const statement of accountStatements(host, user)) await session.query(statement);
 }
 
 export async function dropAccount(session: SqlSession, user: string): Promise<void> {
@@ -67,6 +72,8 @@ export async function dropAccount(session: SqlSession, user: string): Promise<vo
 /** Creates the shared account again if its settings have changed, or if a restored dump has replaced it. */
 export async function maintainSharedAccount(host: MysqlHost, session: SqlSession): Promise<void> {
   const { accountTable, credentials, name } = host.dialect;
+  // Lifting super_read_only, even for a moment, would let privileged clients write. The next start creates it.
+  if (name === "MySQL" && host.role !== "primary") return;
   const describe = async (): Promise<string> => {
     const [row] = await session.query(
       `SELECT ${credentials} AS value FROM ${accountTable} WHERE User = '${SHARED_USER}' AND Host = '%'`,
@@ -75,10 +82,6 @@ export async function maintainSharedAccount(host: MysqlHost, session: SqlSession
     return createHash("sha256").update(facts.join()).digest("hex");
   };
   if (host.files.recall("account") === (await describe())) return;
-  // A standby stays read-only for clients, and its next review would restore this after a failure.
-  const isRefused = name === "MySQL" && host.role !== "primary";
-  if (isRefused) await session.query("SET GLOBAL super_read_only = 0");
   await createAccount(host, session, SHARED_USER);
   host.files.remember("account", await describe());
-  if (isRefused) await session.query("SET GLOBAL super_read_only = 1");
 }

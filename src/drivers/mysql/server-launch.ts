@@ -17,6 +17,7 @@ import {
   standbyVariables,
   waitingVariables,
 } from "./pinned-settings.ts";
+import { accountStatements, SHARED_USER } from "./replication-accounts.ts";
 import {
   asArguments,
   definedParameters,
@@ -47,6 +48,7 @@ export function lastLaunch(host: MysqlHost): Launch | undefined {
 
 export async function launch(host: MysqlHost, discardsTail: boolean): Promise<void> {
   const { files, owner, dialect } = host;
+  const sharedAccount = files.has("password") ? accountStatements(host, SHARED_USER) : [];
   files.forget("launched", "launch-error", "starting", "password", "final-history");
   await host.end("immediate");
   files.hasLasted("launched", 0);
@@ -68,7 +70,8 @@ export async function launch(host: MysqlHost, discardsTail: boolean): Promise<vo
   const engineOptions =
     dialect.name === "MariaDB" ? prepareMariadb(host, discardsTail) : prepareMysql(host, pinned);
   await succeeds(() => guardManualStarts(host, paths));
-  files.share("init.sql", `${agentAccountStatements(host).join(";\n")};`, owner.account);
+  const statements = [...agentAccountStatements(host), ...sharedAccount];
+  files.share("init.sql", `${statements.join(";\n")};`, owner.account);
   host.remember("launch", facts);
   host.setRole("launched");
   amendLabel(host, { wasPrimary: false, isTruncating: discardsTail });

@@ -106,7 +106,13 @@ function mysqlClient(host: string, index: number): DatabaseClient {
     async open() {
       // Other clients need not load this library.
       const { SqlSession } = await import("../../../src/drivers/mysql/mysql-sql-session.ts");
-      session = await SqlSession.open({ host, user, password: user, database: "shop" });
+      session = await SqlSession.open({
+        host,
+        user,
+        password: user,
+        database: "shop",
+        allowPublicKeyRetrieval: true,
+      });
       if (isClosed) session.close();
       const [row] = await session.query("SELECT @@global.server_id AS id");
       return `the server with the ID ${row!["id"]}`;
