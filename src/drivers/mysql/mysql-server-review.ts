@@ -39,7 +39,9 @@ export async function restoreSettings(server: ServerObserver): Promise<void> {
     await makeCommitsWait(server);
     names.push("the semi-synchronous settings");
   }
-  const foreign = names.filter((name) => name !== replicaSide(dialect) || confirms);
+  // After a start, MySQL remembers its confirming account, but not the replica side.
+  const wasConfirming = confirms === 1 && standby?.status?.receiver === "streaming";
+  const foreign = names.filter((name) => name !== replicaSide(dialect) || wasConfirming);
   if (foreign.length > 0)
     announce(
       host,

@@ -40,7 +40,7 @@ export interface PrimaryFacts extends Histories {
 export interface ReplicaView {
   readonly id: string;
   readonly isConfirming: boolean;
-  /** What it keeps whatever happens. A replica that does not confirm may discard its relay log. */
+  /** The GTIDs that it keeps in any case. A replica that does not confirm may discard its relay log. */
   readonly kept: History;
   readonly received: History;
 }

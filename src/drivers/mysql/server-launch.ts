@@ -31,7 +31,7 @@ import {
 } from "./server-options.ts";
 import type { Variables } from "./sql-dialect.ts";
 
-/** What a server was started with. */
+/** The settings of the last start. */
 export interface Launch extends ServerPaths {
   readonly serverId: number;
   readonly log: string;

@@ -31,7 +31,7 @@ export interface Dialect {
   /** Further options that every start by the agent needs. */
   readonly options: readonly string[];
   standbyVariables(serverId: number): Variables;
-  /** What a promotion sets before it writes. */
+  /** The variables that a promotion sets before it writes. */
   readonly primaryVariables: Variables;
   markerStatements(timeline: number, origin: string): string[];
 }
