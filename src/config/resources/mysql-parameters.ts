@@ -1,11 +1,9 @@
 /* Reads `parameters`, the options of MariaDB or MySQL that apply on all nodes. */
 import type { LoadContext } from "../values/load-context.ts";
-import { describeValue, quote, readMap } from "../values/value-readers.ts";
-import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
+import { quote } from "../values/value-readers.ts";
+import type { YamlValue } from "../yaml/yaml-tree.ts";
+import { type Objection, PARAMETERS_EXAMPLE, readServerParameters } from "./server-parameters.ts";
 
-type Objection = readonly [message: string, hint: string];
-
-const EXAMPLE = "parameters: { max_connections: 200 }";
 /** The servers accept these prefixes before any option. */
 const PREFIX = /^(loose_)?((skip|disable|enable|maximum)_)?/;
 
@@ -29,45 +27,23 @@ const OWNED: readonly (readonly [RegExp, string])[] = [
   [/^(slave|replica)_(start|skip_errors|net_timeout)$/, "leave it out"],
 ];
 
-/** Returns the options as a JSON object of strings. Values stay as they were written. */
 export function readMysqlParameters(context: LoadContext, value: YamlValue, what: string): string {
-  const entries = readMap(context, value, what, EXAMPLE)?.entries ?? [];
-  const seen = new Set<string>();
-  const pairs = entries.flatMap((entry) => {
-    const name = entry.key.toLowerCase().replaceAll("-", "_");
-    const toName = objectionToName(entry.key, name, seen.has(name));
-    const objection = toName ?? objectionToValue(entry);
-    seen.add(name);
-    if (objection !== undefined) {
-      const span = toName === undefined ? entry.value.span : entry.keySpan;
-      context.report.mistake("BAD_PARAM", span, `${what}: ${objection[0]}`, objection[1]);
-    }
-    return entry.value.kind === "scalar" ? [[entry.key, entry.value.text]] : [];
-  });
-  return JSON.stringify(Object.fromEntries(pairs));
+  return readServerParameters({ list: "a,b", normalize, objectionToName }, context, value, what);
 }
 
-function objectionToName(
-  written: string,
-  name: string,
-  isRepeated: boolean,
-): Objection | undefined {
+function normalize(name: string): string {
+  return name.toLowerCase().replaceAll("-", "_");
+}
+
+function objectionToName(written: string, isRepeated: boolean): Objection | undefined {
+  const name = normalize(written);
   if (!/^[a-z]\w*(\.\w+)?$/.test(name))
     return [
       `${quote(written)} is not the name of a server option`,
-      `write NAME: VALUE, as in ${EXAMPLE}`,
+      `write NAME: VALUE, as in ${PARAMETERS_EXAMPLE}`,
     ];
   if (isRepeated)
     return [`${written} is set twice`, "remove one: hyphens and underscores are the same"];
   const owned = OWNED.find(([pattern]) => pattern.test(name.replace(PREFIX, "")));
   return owned && [`paceline manages ${written}`, owned[1]];
-}
-
-function objectionToValue({ key, value }: YamlEntry): Objection | undefined {
-  if (value.kind !== "scalar" || value.isNull) {
-    const hint = value.kind === "list" ? `${key}: "a,b"` : `${key}: ON, or "" for an empty value`;
-    return [`${key} must be one value, not ${describeValue(value)}`, `write ${hint}`];
-  }
-  if (!/[\n\r\0]/.test(value.text)) return undefined;
-  return [`${key} contains a line break or NUL`, "write it on one line, or fold it with >-"];
 }

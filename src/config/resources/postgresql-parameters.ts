@@ -1,11 +1,9 @@
 /* Reads `parameters`, the PostgreSQL settings that apply on all nodes. */
 import type { LoadContext } from "../values/load-context.ts";
-import { describeValue, quote, readMap } from "../values/value-readers.ts";
-import type { YamlEntry, YamlValue } from "../yaml/yaml-tree.ts";
+import { quote } from "../values/value-readers.ts";
+import type { YamlValue } from "../yaml/yaml-tree.ts";
+import { type Objection, PARAMETERS_EXAMPLE, readServerParameters } from "./server-parameters.ts";
 
-type Objection = readonly [message: string, hint: string];
-
-const EXAMPLE = "parameters: { max_connections: 200 }";
 /** The names that the parser of postgresql.conf accepts (guc-file.l). Extensions use a prefix. */
 const NAME = /^[a-z_]\w*(\.[a-z_]\w*)?$/i;
 const SAFE_COMMITS = /^(on|remote_apply)$/i;
@@ -34,29 +32,19 @@ export const OWNED_SETTINGS: ReadonlyMap<string, string> = new Map([
   ["hba_file", "use `hba` for the rules, or set hba_file in postgresql.conf"],
 ]);
 
-/** Returns the settings as a JSON object of strings. Values stay as they were written. */
 export function readParameters(context: LoadContext, value: YamlValue, what: string): string {
-  const entries = readMap(context, value, what, EXAMPLE)?.entries ?? [];
-  const seen = new Set<string>();
-  const pairs = entries.flatMap((entry) => {
-    const name = entry.key.toLowerCase();
-    const toName = objectionToName(entry.key, seen.has(name));
-    const objection = toName ?? objectionToValue(entry);
-    seen.add(name);
-    if (objection !== undefined) {
-      const span = toName === undefined ? entry.value.span : entry.keySpan;
-      context.report.mistake("BAD_PARAM", span, `${what}: ${objection[0]}`, objection[1]);
-    }
-    return entry.value.kind === "scalar" ? [[entry.key, entry.value.text]] : [];
-  });
-  return JSON.stringify(Object.fromEntries(pairs));
+  const normalize = (name: string): string => name.toLowerCase();
+  const rules = { list: "a, b", normalize, objectionToName, objectionToText };
+  return readServerParameters(rules, context, value, what);
 }
 
 function objectionToName(written: string, isRepeated: boolean): Objection | undefined {
   const name = written.toLowerCase();
   if (!NAME.test(name)) {
     const meant = written.replaceAll("-", "_");
-    const hint = NAME.test(meant) ? `write ${meant}` : `write NAME: VALUE, as in ${EXAMPLE}`;
+    const hint = NAME.test(meant)
+      ? `write ${meant}`
+      : `write NAME: VALUE, as in ${PARAMETERS_EXAMPLE}`;
     return [`${quote(written)} is not the name of a PostgreSQL setting`, hint];
   }
   if (isRepeated) return [`${written} is set twice`, "remove one: PostgreSQL ignores the case"];
@@ -67,17 +55,10 @@ function objectionToName(written: string, isRepeated: boolean): Objection | unde
   return [`${written} would stop the replay on every replica`, "set it only in a restored copy"];
 }
 
-function objectionToValue({ key, value }: YamlEntry): Objection | undefined {
-  if (value.kind !== "scalar" || value.isNull) {
-    const hint = value.kind === "list" ? `${key}: "a, b"` : `${key}: VALUE, or "" for an empty one`;
-    return [`${key} must be one value, not ${describeValue(value)}`, `write ${hint}`];
-  }
-  if (/[\n\r\0]/.test(value.text)) {
-    return [`${key} contains a line break or NUL`, "write it on one line, or fold it with >-"];
-  }
-  if (key.toLowerCase() !== "synchronous_commit" || SAFE_COMMITS.test(value.text)) return undefined;
+function objectionToText(name: string, text: string): Objection | undefined {
+  if (name.toLowerCase() !== "synchronous_commit" || SAFE_COMMITS.test(text)) return undefined;
   return [
-    `${key} must be on or remote_apply, not ${quote(value.text)}`,
+    `${name} must be on or remote_apply, not ${quote(text)}`,
     "for commits that wait for no replica, use `durability: async`",
   ];
 }
