@@ -140,6 +140,8 @@ export class DataOwner {
     const exists = existsSync(link);
     const path = exists ? realpathSync(link) : link;
     const stamp = this.act(() => {
+      // One that a crash has left would keep its birth time.
+      rmSync(`${path}.new`, { force: true });
       writeFileSync(`${path}.new`, `${text}\n`, "latin1");
       if (exists) chmodSync(`${path}.new`, statSync(path).mode);
       syncPath(`${path}.new`);

@@ -9,6 +9,7 @@ import type { CopyRequest } from "./copy-request.ts";
 import type { MysqlHost } from "./mysql-host.ts";
 import { literal, SqlSession } from "./mysql-sql-session.ts";
 import { replicationPassword, SHARED_USER, tlsMode } from "./replication-accounts.ts";
+import { writeInitFile } from "./server-launch.ts";
 import { asArguments, definedParameters, firstError } from "./server-options.ts";
 
 /** As in Debian's packages, root logs in without a password, and only as the system's root. Plugins are not loaded yet. */
@@ -22,6 +23,7 @@ function privateServer(host: MysqlHost, directory: string, ...options: string[])
     innodb_buffer_pool_size: "64M",
     innodb_redo_log_capacity: "8M",
     loose_mysqlx: 0,
+    performance_schema: 1,
     super_read_only: 0,
     read_only: 0,
   };
@@ -31,10 +33,11 @@ function privateServer(host: MysqlHost, directory: string, ...options: string[])
 }
 
 export async function initializeMysql(host: MysqlHost, directory: string): Promise<void> {
-  const { files, owner } = host;
-  files.share("initialize.sql", ROOT_BY_SOCKET, owner.account);
-  const options = ["--initialize-insecure", `--init-file=${files.path("initialize.sql")}`];
-  await owner.run(privateServer(host, directory, ...options)).catch((error: unknown) => {
+  const options = [
+    "--initialize-insecure",
+    `--init-file=${writeInitFile(host, "initialize.sql", ROOT_BY_SOCKET)}`,
+  ];
+  await host.owner.run(privateServer(host, directory, ...options)).catch((error: unknown) => {
     throw new Error(`mysqld --initialize has failed: ${firstError(errorText(error))}`);
   });
 }

@@ -86,7 +86,7 @@ export function doCommitsWait({ primary, variables, dialect, host }: ServerObser
 
 export function isLimitedTo(server: ServerObserver, copies: readonly CopyId[]): boolean {
   const { primary } = server;
-  if (primary === undefined || primary.foreignClients > 0 || !doCommitsWait(server)) return false;
+  if (primary === undefined || server.hasUnprotectedCommits || !doCommitsWait(server)) return false;
   const users = [...(primary.confirmingUsers ?? []), ...primary.readers.map(({ user }) => user)];
   return users.filter(isConfirmingUser).every((user) => usersOf(server, copies).includes(user));
 }

@@ -43,7 +43,7 @@ export function primarySteps(server: ServerObserver): Driven<PrimarySteps> {
     // Commits end in the order of the log, so a confirmed write follows all that did not wait.
     async checkpoint(tag) {
       if (tag === undefined) return true;
-      if (!doCommitsWait(server) || server.primary?.foreignClients !== 0) return false;
+      if (!doCommitsWait(server) || server.hasUnprotectedCommits) return false;
       if (resident.probe.confirmedTag !== tag && server.confirmingReplicas.length > 0)
         await resident.probe.write(server, 500, tag);
       return resident.probe.confirmedTag === tag;

@@ -54,6 +54,8 @@ export class ServerObserver extends LocalServer {
   primary: PrimaryFacts | undefined;
   /** The end of the primary's log 3 to 6 seconds ago. */
   #olderLog: History = "";
+  /** What had left it by then. */
+  #olderPurged: History = "";
 
   constructor(host: MysqlHost, resident: Resident) {
     super(host, resident.session);
@@ -71,6 +73,21 @@ export class ServerObserver extends LocalServer {
   /** The replicas that could acknowledge a commit a moment ago. */
   get confirmingReplicas(): ReplicaView[] {
     return this.resident.replicas.streaming(RECENT_MS).filter(({ isConfirming }) => isConfirming);
+  }
+
+  /** A dump from another MySQL server is loaded without the binary log, and adds its GTIDs to `gtid_purged`. */
+  get replicasWithoutImport(): ReplicaView[] {
+    return this.resident.replicas
+      .streaming(RECENT_MS)
+      .filter(({ received }) => !this.dialect.gtids.reaches(received, this.#olderPurged));
+  }
+
+  /** Whether a member could vote without data that the primary has accepted. */
+  get hasUnprotectedCommits(): boolean {
+    return (
+      this.primary?.foreignClients !== 0 ||
+      this.replicasWithoutImport.some(({ isConfirming }) => isConfirming)
+    );
   }
 
   async isStarting(): Promise<boolean> {
@@ -156,6 +173,7 @@ export class ServerObserver extends LocalServer {
     await this.resident.replicas.ask(this, POLL_MS);
     this.primary = facts;
     this.#olderLog = this.sample("logged", facts.logged);
+    this.#olderPurged = this.sample("purged", facts.purged);
     return {
       state: "primary",
       position: this.dialect.gtids.positionOf(facts.applied),
@@ -175,14 +193,18 @@ export class ServerObserver extends LocalServer {
     );
   }
 
-  /** Waiting for absent replicas is no failure. These two states, however, do not end when a replica returns. */
+  /** Waiting for absent replicas is no failure. These states, however, do not end when a replica returns. */
   #findDeadlock(facts: PrimaryFacts): string | undefined {
     const { files } = this.host;
-    const { semiSync, locks, hasCommittingClients } = facts;
+    const { semiSync, locks, hasCommittingClients, isFull } = facts;
+    const isLost = this.hasLostAcknowledgement(facts);
+    const isUnheard = semiSync.isWaiting && this.confirmingReplicas.length === 0;
     let reason: string | undefined;
-    if (semiSync.isWaiting && locks.blockedCopy)
+    if (locks.blockedCopy && (isUnheard || isLost))
       reason = "a replica needs a new copy, which cannot be made while commits wait";
-    else if (hasCommittingClients && this.hasLostAcknowledgement(facts))
+    else if (isUnheard && isFull && semiSync.clients === 0 && this.host.recall("has-peers"))
+      reason = "commits that wait for a replica fill max_connections, so no replica can connect";
+    else if (hasCommittingClients && isLost)
       reason =
         "commits wait although a replica has received them, because its acknowledgement was lost";
     const state = `${semiSync.confirmed} ${reason}`;

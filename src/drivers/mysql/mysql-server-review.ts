@@ -5,7 +5,9 @@ import { joinMessages } from "../../model/agents/agent-report.ts";
 import type { ServerReview } from "../../replication/replication-steps.ts";
 import { announce } from "../common/agent-notices.ts";
 import { holdsWithin } from "../common/driver-attempts.ts";
+import { databaseName } from "../common/service-addresses.ts";
 import { serveCopies } from "./backup-donor.ts";
+import { reviewAccess } from "./client-access.ts";
 import { doCommitsWait, lastAllowed, makeCommitsWait } from "./confirming-replicas.ts";
 import { applyParameters } from "./defined-parameters.ts";
 import {
@@ -57,7 +59,11 @@ export async function reviewServer(server: ServerObserver): Promise<ServerReview
       : standby && (await reviewStandby(server, standby));
     if (review === undefined) return {};
     if (host.files.has("password")) await maintainSharedAccount(host, await server.session());
-    return { ...review, warning: joinMessages(review.warning, await applyParameters(server)) };
+    return {
+      ...review,
+      problem: review.problem ?? (await reviewAccess(server)),
+      warning: joinMessages(review.warning, await applyParameters(server)),
+    };
   } catch (error) {
     return {
       problem: `the server cannot be checked: ${errorText(error)} | see ${server.launch.log}`,
@@ -83,6 +89,10 @@ async function reviewPrimary(server: ServerObserver, facts: PrimaryFacts): Promi
     writes.warning,
     tables && `a failover or a new copy can lose rows of ${tables} | ALTER TABLE … ENGINE = InnoDB`,
   );
+  if (server.replicasWithoutImport.length > 0) {
+    const problem = `data was loaded without the binary log, as from a dump that sets gtid_purged, and a replica lacks it | when the load has ended, run for each replica: paceline resource reinit ${databaseName(host)} NODE`;
+    return { problem, isCause: true, warning };
+  }
   if (facts.foreignClients === 0 || lastAllowed(server) === "alone") return { ...writes, warning };
   const others = facts.readers.filter(({ user }) => !isConfirmingUser(user));
   const problem = `a replica that is not a member acknowledges commits, so no node could take over (binary log readers: ${others.map(({ user, host }) => `${user}@${host}`).join(", ")}) | turn off semi-synchronous replication there, and reconnect it`;
@@ -135,8 +145,7 @@ async function reviewWrites(server: ServerObserver, facts: PrimaryFacts): Promis
 async function reviewStandby(server: ServerObserver, facts: StandbyFacts): Promise<ServerReview> {
   const { host, dialect, resident } = server;
   const { status, applied, origin } = facts;
-  const { resource, self } = host.settings;
-  const reinit = `paceline resource reinit ${resource.replace(/-server$/, "")} ${self}`;
+  const reinit = `paceline resource reinit ${databaseName(host)} ${host.settings.self}`;
   const attachment = host.role?.includes(" ")
     ? host.recall<Attachment>("server-source")
     : undefined;

@@ -12,6 +12,9 @@ import { lastLaunch, launch } from "./server-launch.ts";
 import { firstError } from "./server-options.ts";
 
 const FREE_MEGABYTES_MIN = 16;
+/** A new version cannot replay the redo log of an older one. */
+const UPGRADE_AFTER_CRASH =
+  /Upgrade (after a crash is not supported|is not supported after a crash)/;
 
 export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
   const { host } = server;
@@ -39,10 +42,10 @@ export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
     reviewServer: () => reviewServer(server),
     hasSpace: () => freeMegabytes(host.data) >= FREE_MEGABYTES_MIN,
     logFile: () => lastLaunch(host)?.log ?? "the server's error log",
-    diagnose: async () => ({
-      reason: files.recall("launch-error") || (await lastError(host)),
-      needsCopy: false,
-    }),
+    async diagnose() {
+      const reason = files.recall("launch-error") || (await lastError(host));
+      return { reason, needsCopy: UPGRADE_AFTER_CRASH.test(reason) };
+    },
     hasPassword: () => Boolean(files.recall("password")),
     storePassword: (password) =>
       succeeds(
@@ -55,10 +58,11 @@ export function serverSteps(server: ServerObserver): Driven<ServerSteps> {
 
 /** An observation precedes the record, so it uses the peers of the previous call. */
 function notePeers(host: MysqlHost, peers: readonly Peer[]): void {
-  const running = peers.filter(
-    ({ name, port, phase }) =>
-      name !== host.settings.self && port !== undefined && phase !== "offline",
+  const present = peers.filter(
+    ({ name, phase }) => name !== host.settings.self && phase !== "offline" && phase !== "stopped",
   );
+  const running = present.filter(({ port }) => port !== undefined);
+  host.remember("has-peers", present.length > 0);
   host.remember(
     "peers",
     running.map(({ name, addresses, port, copy }) => ({ name, addresses, port, copy })),

@@ -22,6 +22,8 @@ export function errorNumber(error: unknown): number {
 export class SqlSession {
   readonly options: ConnectionOptions;
   readonly #connection: Connection;
+  /** mysql2 never answers a query on a connection that we have destroyed. */
+  readonly #pending = new Set<(error: Error) => void>();
   #isOpen = true;
 
   private constructor(options: ConnectionOptions) {
@@ -34,7 +36,8 @@ export class SqlSession {
       disableEval: true,
       typeCast: (field) => field.string("utf8") ?? "",
     });
-    for (const event of ["error", "end"]) this.#connection.on(event, () => this.close());
+    this.#connection.on("error", (error) => this.close(error));
+    this.#connection.on("end", () => this.close());
   }
 
   static async open(
@@ -62,9 +65,10 @@ export class SqlSession {
     return Array.isArray(rows) ? (rows as Row[]) : [];
   }
 
-  close(): void {
+  close(cause: Error = this.#ended()): void {
     if (this.#isOpen) this.#connection.destroy();
     this.#isOpen = false;
+    for (const fail of this.#pending) fail(cause);
   }
 
   /** A server logs a warning for a connection that ends without this. */
@@ -73,21 +77,29 @@ export class SqlSession {
     this.#isOpen = false;
   }
 
+  #ended(): Error {
+    return new Error(`the connection to ${this.options.host ?? "the server"} has ended`);
+  }
+
   #await(
     timeoutMs: Millis,
     begin: (done: (error: Error | null, result?: unknown) => void) => void,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
+      if (!this.#isOpen) throw this.#ended();
+      const settle = (error: Error | null, result?: unknown): void => {
+        clearTimeout(timer);
+        this.#pending.delete(settle);
+        if (error) reject(error);
+        else resolve(result);
+      };
       const expire = (): void => {
-        reject(new NoAnswer(`no answer within ${timeoutMs / 1_000} s`));
+        settle(new NoAnswer(`no answer within ${timeoutMs / 1_000} s`));
         this.close();
       };
       const timer = Number.isFinite(timeoutMs) ? setTimeout(expire, timeoutMs) : undefined;
-      begin((error, result) => {
-        clearTimeout(timer);
-        if (error) reject(error);
-        else resolve(result);
-      });
+      this.#pending.add(settle);
+      begin(settle);
     });
   }
 }

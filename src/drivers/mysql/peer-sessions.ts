@@ -45,7 +45,7 @@ export async function openPeer(
 export function connectionProblem({ name }: PeerAddress, error: unknown): string {
   const remedy = /secure conn|SSL|TLS|certificate/i.test(errorText(error))
     ? "check the certificate there, replication-tls and replication-ca-file"
-    : "check bind_address, max_connections and the firewall there";
+    : "check bind_address, max_connections, the firewall and reverse DNS (skip_name_resolve) there";
   return `the server on ${name} cannot be queried: ${errorText(error)} | ${remedy}`;
 }
 

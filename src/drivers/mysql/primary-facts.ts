@@ -33,6 +33,9 @@ export interface PrimaryFacts extends Histories {
   /** Undefined while the table of accounts is locked. */
   readonly confirmingUsers: readonly string[] | undefined;
   readonly hasCommittingClients: boolean;
+  /** `max_connections` is reached, so clients and replicas are refused. */
+  readonly isFull: boolean;
+  readonly purged: History;
   readonly locks: Readonly<Record<keyof typeof LOCK, boolean>>;
 }
 
@@ -68,6 +71,10 @@ export async function readPrimaryFacts(server: LocalServer): Promise<PrimaryFact
   const session = await server.session();
   const holders = Object.entries(LOCK).map(([key, name]) => `IS_USED_LOCK(${name}) AS ${key}`);
   const [locks = {}] = await session.query(`SELECT ${holders.join(", ")}`);
+  const [{ purged = "", slots = "" } = {}] = await session.query(
+    `SELECT ${server.dialect.purged} AS purged, @@global.max_connections AS slots`,
+  );
+  const [connected] = await session.query("SHOW GLOBAL STATUS LIKE 'Threads_connected'");
   const sessions = await listSessions(server, `${IS_READER} OR ${IS_COMMITTING}`);
   const readers = sessions.filter(({ command }) => command.startsWith("Binlog Dump"));
   const semiSync = await readSemiSync(session);
@@ -77,6 +84,8 @@ export async function readPrimaryFacts(server: LocalServer): Promise<PrimaryFact
     foreignClients: await countForeign(server, semiSync.clients, readers),
     confirmingUsers: await listConfirmingUsers(session, server.dialect).catch(() => undefined),
     hasCommittingClients: sessions.some(({ user }) => !user.startsWith("paceline")),
+    isFull: Number(connected?.["Value"]) >= Number(slots),
+    purged,
     locks: { probe: !!locks["probe"], copy: !!locks["copy"], blockedCopy: !!locks["blockedCopy"] },
     ...(await server.histories()),
   };

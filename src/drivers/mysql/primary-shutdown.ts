@@ -7,6 +7,8 @@ import { POLL_MS, type ServerObserver } from "./mysql-server-observer.ts";
 import { lastLaunch } from "./server-launch.ts";
 
 const CATCH_UP_MS = 3_000;
+/** 256 MB with the default page size. */
+const QUICK_FLUSH_PAGES = 16_384;
 
 /** Throws if commits wait, or if a write does not end within the session's lock_wait_timeout. */
 export async function quiesce(server: ServerObserver): Promise<void> {
@@ -20,8 +22,12 @@ export async function quiesce(server: ServerObserver): Promise<void> {
       .streaming()
       .every(({ received }) => dialect.gtids.reaches(received, logged));
   });
-  // The successor need not wait until the buffer pool is written. The next start recovers it from the redo log.
-  await server.sql("SET GLOBAL innodb_fast_shutdown = 2");
+  const [dirty] = await server.sql("SHOW GLOBAL STATUS LIKE 'Innodb_buffer_pool_pages_dirty'");
+  // The successor need not wait for a long flush. But only the same version can recover from the redo log.
+  if (Number(dirty?.["Value"]) > QUICK_FLUSH_PAGES)
+    await server.sql("SET GLOBAL innodb_fast_shutdown = 2");
+  // With connected replicas, MySQL's shutdown waits up to 8 s for other sessions.
+  if (dialect.name === "MySQL") await server.sql("SET GLOBAL offline_mode = 1");
   host.remember("final-history", logged);
   host.files.remember("quiesced");
 }

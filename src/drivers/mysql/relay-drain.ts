@@ -23,6 +23,9 @@ const DRAIN_MS: Millis = 2_000;
 const RETRY_MS: Millis = 10_000;
 /** The user of a source that exists only so that MariaDB reads its relay log. */
 const NO_USER = "paceline_none";
+/** MySQL's coordinator and workers, while the receiver is stopped. */
+const IS_APPLIER = "user = 'system user'";
+const IS_BUSY_APPLIER = `${IS_APPLIER} AND state NOT RLIKE 'has read all relay log|an event from Coordinator'`;
 
 async function statusOf(server: LocalServer): Promise<ReplicaStatus | undefined> {
   return await readReplicaStatus(await server.session());
@@ -36,36 +39,40 @@ export async function releaseSource(
   server: LocalServer,
   unconfirmed: "apply" | "discard",
 ): Promise<boolean> {
+  const { files } = server.host;
   const status = await statusOf(server);
-  if (status !== undefined && status.receiver !== "stopped")
+  if (status !== undefined && status.receiver !== "stopped") {
+    files.forget("server-drained");
     await server.sql("STOP REPLICA IO_THREAD", STOP_MS);
+  }
   const mayDiscard = unconfirmed === "discard" && status?.user === SHARED_USER;
   const drainStep = server.dialect.name === "MariaDB" ? drainMariadb : drainMysql;
-  if (!mayDiscard && !(await holdsWithin(DRAIN_MS, () => drainStep(server)))) return false;
-  await stopApplier(server);
+  // The rollback of half a transaction may outlast this call, and another drain would apply it again.
+  if (!mayDiscard && !files.has("server-drained")) {
+    if (!(await holdsWithin(DRAIN_MS, () => drainStep(server)))) return false;
+    files.remember("server-drained");
+  }
+  if (!(await stopApplier(server))) return false;
   await server.sql("RESET REPLICA ALL", STOP_MS);
   if (server.dialect.name === "MariaDB") removeUnlisted(server);
-  server.host.files.forget("server-applier", "server-received");
+  files.forget("server-drained", "server-applier", "server-received");
   return true;
 }
 
-/** In the middle of a transaction, MySQL's applier would wait a minute for the rest. */
-async function stopApplier(server: LocalServer): Promise<void> {
-  const status = await statusOf(server);
-  if (!status?.isApplying) return;
-  if (server.dialect.name === "MySQL") {
-    const ids = ["0", ...(await busyWorkers(server))].join();
-    await endSessions(server, await listSessions(server, `id IN (${ids})`));
+/** Returns false while the applier rolls back. */
+async function stopApplier(server: LocalServer): Promise<boolean> {
+  const hasStopped = async (): Promise<boolean> => !(await statusOf(server))?.isApplying;
+  if (await hasStopped()) return true;
+  if (server.dialect.name === "MariaDB") {
+    await server.sql("STOP REPLICA SQL_THREAD", STOP_MS);
+    return true;
   }
-  await server.sql("STOP REPLICA SQL_THREAD", STOP_MS);
-}
-
-async function busyWorkers(server: LocalServer): Promise<string[]> {
-  const rows = await server.sql(
-    `SELECT t.processlist_id AS id FROM performance_schema.replication_applier_status_by_worker w
-      JOIN performance_schema.threads t USING (thread_id) WHERE w.applying_transaction <> ''`,
-  );
-  return rows.map(({ id }) => id!);
+  // After half a transaction, STOP REPLICA makes MySQL's coordinator wait a minute for the rest, and ignore KILL.
+  const [coordinator, ...workers] = await listSessions(server, `${IS_APPLIER} ORDER BY id`);
+  await endSessions(server, coordinator ? [coordinator] : []);
+  if (await holdsWithin(DRAIN_MS, hasStopped)) return true;
+  await endSessions(server, workers);
+  return await holdsWithin(DRAIN_MS, hasStopped);
 }
 
 /** An applier that has failed would only fill the log. */
@@ -107,7 +114,7 @@ async function drainMysql(server: LocalServer): Promise<boolean> {
   if (status.isApplying) {
     if (!hasAll || !status.isIdle) return false;
     // The set may be empty after a start, and the workers may be behind their coordinator.
-    return status.received !== "" || (await busyWorkers(server)).length === 0;
+    return status.received !== "" || (await listSessions(server, IS_BUSY_APPLIER)).length === 0;
   }
   // After a start, an empty set may mean that the relay log has not been read.
   if (hasAll && status.received !== "") return true;

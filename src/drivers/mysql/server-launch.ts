@@ -1,6 +1,6 @@
 /* Starts a server as a read-only standby without a source (rule 1). */
 import { randomBytes, randomInt } from "node:crypto";
-import { chmodSync, existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { runBlocking } from "../../io/process/start-process.ts";
 import { syncPath } from "../common/data-owner.ts";
@@ -36,10 +36,13 @@ export interface Launch extends ServerPaths {
   readonly serverId: number;
   readonly log: string;
   readonly runsEvents: boolean;
+  readonly bindAddress: string;
   readonly parameters: Options;
 }
 
+const INIT_FILE = "init.sql";
 const LOG_DIRECTORY = "/var/log/mysql";
+const LOOPBACK = /^(localhost|127[.\d]+|::1|,)+$/;
 const BINLOG_SECONDS = 7 * 86_400;
 
 export function lastLaunch(host: MysqlHost): Launch | undefined {
@@ -62,6 +65,9 @@ export async function launch(host: MysqlHost, discardsTail: boolean): Promise<vo
     serverId: newServerId(),
     log: await chooseLog(host, options),
     runsEvents: options["event_scheduler"] === "ON",
+    bindAddress: LOOPBACK.test(options["bind_address"] ?? "")
+      ? "*"
+      : (options["bind_address"] ?? ""),
     parameters,
   };
   for (const path of [paths.socket, resolve(host.data, options["pid_file"] ?? ""), paths.binlog])
@@ -71,10 +77,10 @@ export async function launch(host: MysqlHost, discardsTail: boolean): Promise<vo
     dialect.name === "MariaDB" ? prepareMariadb(host, discardsTail) : prepareMysql(host, pinned);
   await succeeds(() => guardManualStarts(host, paths));
   const statements = [...agentAccountStatements(host), ...sharedAccount];
-  files.share("init.sql", `${statements.join(";\n")};`, owner.account);
+  writeInitFile(host, INIT_FILE, `${statements.join(";\n")};`);
   host.remember("launch", facts);
   host.setRole("launched");
-  amendLabel(host, { wasPrimary: false, isTruncating: discardsTail });
+  amendLabel(host, { serverId: facts.serverId, wasPrimary: false, isTruncating: discardsTail });
   const program = host.withOptionFiles(
     host.program,
     ...asArguments(parameters),
@@ -83,6 +89,21 @@ export async function launch(host: MysqlHost, discardsTail: boolean): Promise<vo
     ...engineOptions,
   );
   files.startDetached("server", "launch-output", owner.command(program), owner.env);
+}
+
+/** Returns its path. MySQL's AppArmor profile lets the server read only below its data directory. */
+export function writeInitFile(
+  { owner, workDirectory }: MysqlHost,
+  name: string,
+  text: string,
+): string {
+  const path = `${workDirectory}/${name}`;
+  owner.act(() => {
+    mkdirSync(workDirectory, { recursive: true });
+    rmSync(path, { force: true });
+    writeFileSync(path, `${text}\n`, { mode: 0o600 });
+  });
+  return path;
 }
 
 /** A mistake in the definition must not keep the database down. */
@@ -113,20 +134,19 @@ function loggingOptions({ dialect, data }: MysqlHost, { binlog }: ServerPaths): 
 }
 
 function pinnedOptions(host: MysqlHost, facts: Launch, options: Options, id: string): Variables {
-  const { dialect, data, files } = host;
+  const { dialect, data, workDirectory } = host;
   const { [dialect.readOnlyDefault]: readOnlyDefault, ...standby } = standbyVariables(
     dialect,
     facts.serverId,
   );
-  const isLoopback = /^(localhost|127[.\d]+|::1|,)+$/.test(options["bind_address"] ?? "");
   const neverExpires =
     facts.binlog.endsWith(OWN_BINLOG) && options["binlog_expire_logs_seconds"] === "0";
   return {
-    ...(isLoopback && { bind_address: "*" }),
+    ...(facts.bindAddress === "*" && { bind_address: "*" }),
     ...(neverExpires && { binlog_expire_logs_seconds: BINLOG_SECONDS }),
     datadir: data,
     log_error: facts.log,
-    init_file: files.path("init.sql"),
+    init_file: `${workDirectory}/${INIT_FILE}`,
     server_id: facts.serverId,
     // The primary learns from this which copy it is talking to.
     report_user: id,

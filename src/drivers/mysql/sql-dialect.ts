@@ -15,6 +15,8 @@ export interface Dialect {
   readonly applied: string;
   readonly uncommitted: string;
   readonly origin: string;
+  /** An expression for the GTIDs that count as applied, although the binary log does not have them. */
+  readonly purged: string;
   readonly changeSource: string;
   readonly byGtid: string;
   /** The variable that makes new sessions read-only, whatever their privileges. */
@@ -48,6 +50,7 @@ export const MARIADB: Dialect = {
   applied: "@@global.gtid_binlog_state",
   uncommitted: "''",
   origin: "@@global.server_id",
+  purged: "''",
   changeSource: "CHANGE MASTER TO",
   byGtid: "MASTER_USE_GTID = slave_pos",
   readOnlyDefault: "tx_read_only",
@@ -88,6 +91,7 @@ export const MYSQL: Dialect = {
   applied: "@@global.gtid_executed",
   uncommitted: "@@global.gtid_owned",
   origin: "@@global.server_uuid",
+  purged: "@@global.gtid_purged",
   changeSource: "CHANGE REPLICATION SOURCE TO",
   byGtid: "SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1, SOURCE_RETRY_COUNT = 0",
   readOnlyDefault: "transaction_read_only",

@@ -1,6 +1,5 @@
 /* The server's configuration as far as the cluster's definition gives it. */
 import { isIPv6 } from "node:net";
-import { DaemonLink } from "../common/host-steps.ts";
 import { readText } from "../common/runtime-files.ts";
 import { type Settings, toBytes } from "./config-lines.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
@@ -25,22 +24,6 @@ export function definedAccess(host: PostgresqlHost): string[] {
   const lines = JSON.parse(host.parameter("hba") ?? "[]") as string[];
   if (lines.some((line) => /[\n\r\0]/.test(line))) throw new Error("a rule must be one line");
   return lines.map(toBytes);
-}
-
-/** The short form `NAME` calls its parts NAME-server, NAME-ip and NAME-read-ip. */
-export function databaseName({ settings }: PostgresqlHost): string {
-  return settings.resource.replace(/-server$/, "");
-}
-
-/** The address is not a parameter of the agent, so that a change of it leaves the servers alone. */
-export async function serviceAddresses(host: PostgresqlHost): Promise<string[]> {
-  const daemon = new DaemonLink(host.call.env);
-  const resource = `${databaseName(host)}-ip`;
-  const request = { method: "setting", section: "params", resource, name: "ip" } as const;
-  const answer = await daemon.ask((client) => client.request(request, { timeoutMs: 3_000 }));
-  daemon.close();
-  const words = `${answer?.value ?? ""} ${host.parameter("read_address") ?? ""}`.match(/[^\s,]+/g);
-  return (words ?? []).map((each) => each.replace(/[/%].*/, ""));
 }
 
 export function canBindAbsent(address: string): boolean {

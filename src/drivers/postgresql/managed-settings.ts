@@ -3,6 +3,7 @@
  * the runtime directory, which includes the user's postgresql.conf and then has our settings. So no deployment of
  * the user's files can remove them. Any other server finds the same settings through two lines in postgresql.conf.
  */
+
 import { chownSync, existsSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { errorText } from "../../core/error-text.ts";
@@ -10,6 +11,7 @@ import type { Millis } from "../../core/units.ts";
 import { readProc } from "../../io/process/proc-files.ts";
 import type { Peer } from "../../replication/replica-group.ts";
 import { readText } from "../common/runtime-files.ts";
+import { serviceAddresses } from "../common/service-addresses.ts";
 import { type AccessNeeds, composeAccess, definedRules } from "./access-rules.ts";
 import {
   flatten,
@@ -24,12 +26,7 @@ import {
   settingsOf,
   toBytes,
 } from "./config-lines.ts";
-import {
-  canBindAbsent,
-  definedAccess,
-  RETAINED_WAL,
-  serviceAddresses,
-} from "./defined-settings.ts";
+import { canBindAbsent, definedAccess, RETAINED_WAL } from "./defined-settings.ts";
 import type { PostgresqlHost } from "./postgresql-host.ts";
 import { requiresTls } from "./replication-names.ts";
 import { DEFAULT_SETTINGS, NO_RECOVERY_TARGET } from "./required-settings.ts";

@@ -3,8 +3,8 @@ import { realpathSync } from "node:fs";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { ServerReview } from "../../replication/replication-steps.ts";
+import { databaseName, serviceAddresses } from "../common/service-addresses.ts";
 import { listOf, settingsOf } from "./config-lines.ts";
-import { databaseName, serviceAddresses } from "./defined-settings.ts";
 import {
   commandLine,
   hasOurCommandLine,
