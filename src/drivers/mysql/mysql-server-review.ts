@@ -16,6 +16,7 @@ import {
   type ServerObserver,
   type StandbyFacts,
 } from "./mysql-server-observer.ts";
+import { connectionProblem } from "./peer-sessions.ts";
 import { durableVariables, isInForce, replicaSide, standbyVariables } from "./pinned-settings.ts";
 import { type PrimaryFacts, readSemiSync } from "./primary-facts.ts";
 import { admitWrites } from "./primary-promotion.ts";
@@ -24,6 +25,7 @@ import { isConfirmingUser, maintainSharedAccount } from "./replication-accounts.
 import { readSource } from "./source-view.ts";
 
 const PROBE_PAUSE_MS: Millis = 5_000;
+const UNREACHABLE_MS: Millis = 6_000;
 const SLOW_WRITE_MS: Millis = 5_000;
 /** How long the first monitor of a primary waits for a member, so that clients of the address are not refused. */
 const FIRST_MEMBER_MS: Millis = 2_000;
@@ -150,6 +152,7 @@ async function reviewStandby(server: ServerObserver, facts: StandbyFacts): Promi
     ? host.recall<Attachment>("server-source")
     : undefined;
   let failure = host.files.recall("server-error");
+  let unreachable: string | undefined;
   if (attachment !== undefined) {
     const options = { context: `${server.process} ${host.role}`, waitMs: POLL_MS };
     await resident.source.ask(host, attachment.source, options, (session) =>
@@ -157,6 +160,11 @@ async function reviewStandby(server: ServerObserver, facts: StandbyFacts): Promi
     );
     const source =
       resident.source.error === undefined ? resident.source.within(2 * RECENT_MS) : undefined;
+    // The stream outlives a wrong setting, but the next connection would fail.
+    if (resident.source.error === undefined || status?.receiver !== "streaming")
+      host.files.forget("server-unreachable");
+    else if (host.files.hasLasted("server-unreachable", UNREACHABLE_MS))
+      unreachable = connectionProblem(attachment.source, resident.source.error);
     if (source !== undefined) {
       host.files.remember(
         "server-errant",
@@ -178,5 +186,5 @@ async function reviewStandby(server: ServerObserver, facts: StandbyFacts): Promi
       `${status.filter} keeps commits from this replica | remove the filter, and then: ${reinit}`) ||
     (errant &&
       `this replica has errant transactions, which the primary lacks (${errant}) | write only on the primary; to discard them: ${reinit}`);
-  return { problem: problem || undefined, isLastResort: Boolean(errant || status?.filter) };
+  return { problem: problem || unreachable, isLastResort: Boolean(errant || status?.filter) };
 }

@@ -70,7 +70,8 @@ export class PeerPoll<Value> {
     { context, waitMs }: { readonly context: string; readonly waitMs: Millis },
     read: (session: SqlSession) => Promise<Value>,
   ): Promise<void> {
-    const key = [context, peer.addresses, peer.port, tlsMode(host)].join(" ");
+    const tls = [tlsMode(host), host.parameter("replication_ca_file")];
+    const key = [context, peer.addresses, peer.port, ...tls].join(" ");
     if (key !== this.#key) this.#forget(key);
     if (this.#pending !== undefined) return;
     const at = performance.now();

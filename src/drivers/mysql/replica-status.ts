@@ -5,6 +5,7 @@ import type { SqlSession } from "./mysql-sql-session.ts";
 export interface ReplicaStatus {
   readonly user: string;
   readonly sourceId: string;
+  readonly usesTls: boolean;
   readonly receiver: "streaming" | "connecting" | "stopped";
   readonly receiverErrno: number;
   readonly receiverError: string;
@@ -37,6 +38,7 @@ export async function readReplicaStatus(session: SqlSession): Promise<ReplicaSta
   return {
     user: column("Source_User"),
     sourceId: column("Source_Server_Id"),
+    usesTls: column("Source_SSL_Allowed") === "Yes",
     receiver: running === "Yes" ? "streaming" : running === "No" ? "stopped" : "connecting",
     receiverErrno: Number(column("Last_IO_Errno")),
     receiverError: column("Last_IO_Error"),

@@ -82,7 +82,9 @@ export async function maintainStream(
   // The first refusal may be an accident, and the remedy is a new copy.
   if (isRefused && files.has("server-refused")) return files.remember("server-refused-twice");
   if (isStreaming) files.forget("server-disconnected", "server-refused", "server-refused-twice");
-  if (status?.user === userFor(attachment, source) && !isRefused)
+  const isAsWanted =
+    status?.user === userFor(attachment, source) && status.usesTls === source.usesTls;
+  if (isAsWanted && !isRefused)
     if (isStreaming || !files.hasLasted("server-disconnected", RECONNECT_MS)) return;
   if ((await connectTo(server, attachment)) && isRefused) files.remember("server-refused");
 }
