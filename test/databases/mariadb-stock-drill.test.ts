@@ -56,7 +56,7 @@ const STOCK: DrilledDatabase = {
 };
 
 describe.skipIf(lacks(...NEEDS))("the database drill", { timeout: 600_000 }, () => {
-  test("fails on the stock MariaDB agent when the replicas lag", async () => {
+  test("fails on the stock MariaDB agent, which loses rows when the replicas lag", async () => {
     const kind = DRILL_KINDS.find(({ name }) => name === "mariadb-unfenced")!;
     const cluster = new DatabaseCluster(kind, (text) => text, STOCK);
     onTestFinished(() => cluster.close());
@@ -79,7 +79,21 @@ describe.skipIf(lacks(...NEEDS))("the database drill", { timeout: 600_000 }, () 
       "more writes are confirmed",
       async () => cluster.counts["confirmed writes"]! > before + 100,
     );
-    // The other replica may apply more than the successor, and then cannot follow it.
-    await expect(cluster.failOver("power-cut")).rejects.toThrow(/has lost|no recovery/);
+    const confirmed = cluster.counts["confirmed writes"]!;
+    const verdict = cluster.failOver("power-cut").then(() => "passed", String);
+    // Read at once: commits that wait for the other replica, which has applied more, soon use up all connections.
+    const kept = await until(
+      "a successor is writable",
+      async () => {
+        for (const node of cluster.nodes.filter((each) => each !== primary))
+          if ((await valueOn(node, "@@read_only")) === "0")
+            return await valueOn(node, "(SELECT count(*) FROM shop.written)");
+        return undefined;
+      },
+      120_000,
+    );
+    expect(Number(kept)).toBeGreaterThan(0);
+    expect(Number(kept)).toBeLessThan(confirmed);
+    expect(await verdict).toMatch(/has lost|no recovery/);
   });
 });

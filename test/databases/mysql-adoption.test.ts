@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { asRoot, createMariadb, SCHEMA, setAside } from "../drills/databases/drilled-mysql.ts";
+import {
+  asRoot,
+  createMariadb,
+  MYSQL_BIN,
+  SCHEMA,
+  setAside,
+} from "../drills/databases/drilled-mysql.ts";
 import { lacks } from "../support/prerequisites.ts";
-import { keysOn, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
-import { succeed } from "./postgresql-lab.ts";
-
-function startByHand(db: MysqlLab, node: LabNode, options: string) {
-  const command = `${node.host!.commands} && install -d -o mysql /run/mysqld && exec mariadbd --user=mysql ${options}`;
-  db.lab.spawn(node.namespace, "unshare", ["--mount", "--uts", "sh", "-c", command]);
-  return db.until(`${node.name} answers`, () => valueOn(node, "1"));
-}
+import { ENGINES, keysOn, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
+import { onHost, succeed } from "./postgresql-lab.ts";
 
 describe.skipIf(lacks(...needsOf("MariaDB")))("MariaDB", { timeout: TEST_MS }, () => {
   test("adopts the chosen side of a running dual-master pair, and follows with a binlog reader", async () => {
@@ -17,7 +17,7 @@ describe.skipIf(lacks(...needsOf("MariaDB")))("MariaDB", { timeout: TEST_MS }, (
     const [discarded, kept] = db.nodes as [LabNode, LabNode];
     for (const node of [discarded, kept]) {
       createMariadb(node.host!);
-      await startByHand(db, node, `--bind-address=0.0.0.0 --log-bin=bin --server-id=${node.index}`);
+      await db.startByHand(node, `--bind-address=0.0.0.0 --log-bin=bin --server-id=${node.index}`);
       await asRoot(node, [
         ...[
           "SET sql_log_bin = 0",
@@ -30,7 +30,7 @@ describe.skipIf(lacks(...needsOf("MariaDB")))("MariaDB", { timeout: TEST_MS }, (
     }
     const pid = db.serverPid(kept);
     for (const node of db.nodes) node.start();
-    await db.statusSays(kept, "the nodes may hold different databases");
+    await db.problem(kept, "the nodes may hold different databases");
     expect(db.serverPid(kept)).toBe(pid);
     await db.until("the choice is accepted", async () => {
       return (
@@ -76,3 +76,40 @@ describe.skipIf(lacks(...needsOf("MariaDB")))("MariaDB", { timeout: TEST_MS }, (
     ]);
   });
 });
+
+for (const engine of ENGINES) {
+  describe.skipIf(lacks(...needsOf(engine)))(engine, { timeout: TEST_MS }, () => {
+    test("adopts a running primary whose replica uses file positions, without --accept-loss", async () => {
+      const db = new MysqlLab(engine);
+      const [replica, primary] = db.nodes as [LabNode, LabNode];
+      for (const node of [replica, primary]) {
+        if (engine === "MariaDB") createMariadb(node.host!);
+        else await succeed(onHost(node, `${MYSQL_BIN}/mysqld --initialize-insecure --user=mysql`));
+        await db.startByHand(
+          node,
+          `--bind-address=0.0.0.0 --log-bin=bin --server-id=${node.index}`,
+        );
+      }
+      await asRoot(primary, [...SCHEMA, "INSERT INTO shop.written VALUES ('old')"]);
+      const source = "SOURCE_HOST = '10.77.0.2', SOURCE_USER = 'admin', SOURCE_PASSWORD = 'admin'";
+      await asRoot(replica, [
+        engine === "MySQL"
+          ? `CHANGE REPLICATION SOURCE TO ${source}, SOURCE_SSL = 1`
+          : `CHANGE MASTER TO ${source.replaceAll("SOURCE", "MASTER")}, MASTER_USE_GTID = no`,
+        "START REPLICA",
+      ]);
+      await db.until("it replicates", async () => (await keysOn(replica)).includes("old"));
+      for (const node of db.nodes) node.start();
+      await db.problem(primary, "choose-data");
+      const choose = (node: LabNode) =>
+        primary.paceline("resource", "choose-data", "db", node.name);
+      await db.until("the primary is accepted", async () => {
+        expect((await choose(replica)).code).not.toBe(0);
+        return (await choose(primary)).code === 0;
+      });
+      expect(await db.verify("adopted")).toBe(primary);
+      for (const node of db.nodes) expect((await keysOn(node)).sort()).toEqual(["adopted", "old"]);
+      expect(db.nodes.map((node) => setAside(node).length)).toEqual([1, 0, 0]);
+    });
+  });
+}

@@ -1,10 +1,9 @@
-import { chmodSync, readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
-import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { serverPids } from "../drills/databases/drilled-database.ts";
 import {
@@ -18,13 +17,13 @@ import {
 } from "../drills/databases/drilled-mysql.ts";
 import { NAMESPACES, optional } from "../support/prerequisites.ts";
 import { ADDRESS } from "./database-lab.ts";
-import { attributesOf } from "./postgresql-lab.ts";
+import { succeed } from "./postgresql-lab.ts";
+import { ReplicatedLab } from "./replicated-lab.ts";
 
 export type Engine = "MariaDB" | "MySQL";
 export const ENGINES: readonly Engine[] = ["MariaDB", "MySQL"];
 export const TEST_MS = 900_000;
 export const LOG = "/var/log/mysql/paceline-db-server.log";
-const WAIT_MS = 120_000;
 
 export function needsOf(engine: Engine) {
   const mysql = optional("MySQL's programs in MYSQL_BIN", () => MYSQL_BIN !== undefined);
@@ -32,26 +31,23 @@ export function needsOf(engine: Engine) {
 }
 
 /** The shipped example on hosts that have their own directories. It ends with the test. */
-export class MysqlLab {
-  readonly lab: Lab;
-  readonly nodes: readonly LabNode[];
+export class MysqlLab extends ReplicatedLab {
   readonly engine: Engine;
-  readonly #confirmed: string[] = [];
 
   /** `settings` are added to the short form. */
   constructor(engine: Engine, settings: readonly string[] = [], edit = (text: string) => text) {
     const example = readFileSync(join(ROOT, "etc/examples/mariadb.yaml"), "utf8");
     const text = edit(example.replace("address:", [...settings, "address:"].join(", ")));
     const database = engine === "MySQL" ? MYSQL : MARIADB;
+    super(
+      new Lab({
+        nodes: ["node1", "node2", "node3"].filter((name) => text.includes(`${name}:`)),
+        definition: `${engine === "MySQL" ? withMysql(text) : text}\nmessaging: { key-file: KEYFILE }\n`,
+        ownPlaces: [database.volume, ...database.places],
+      }),
+    );
     this.engine = engine;
-    this.lab = new Lab({
-      nodes: ["node1", "node2", "node3"].filter((name) => text.includes(`${name}:`)),
-      definition: `${engine === "MySQL" ? withMysql(text) : text}\nmessaging: { key-file: KEYFILE }\n`,
-      ownPlaces: [database.volume, ...database.places],
-    });
-    this.nodes = this.lab.nodes;
     onTestFinished(() => this.lab.close());
-    chmodSync(this.lab.directory, 0o711);
     for (const node of this.nodes) database.install(node.host!);
   }
 
@@ -62,64 +58,38 @@ export class MysqlLab {
     return await this.verify("first", nodes);
   }
 
-  others(node: LabNode): [LabNode, LabNode] {
-    return this.nodes.filter((each) => each !== node) as [LabNode, LabNode];
+  /** Every poll opens connections, which the servers count and log. */
+  override until<T>(what: string, ask: () => Promise<T | undefined | false>): Promise<T> {
+    return super.until(what, async () => (await ask()) || (await sleep(150, undefined)));
   }
 
-  /** Like `until`, but a failure shows the reports of the agents and the logs of the servers. */
-  async until<T>(what: string, ask: () => Promise<T | undefined | false>): Promise<T> {
-    const slowly = async () => (await ask()) || (await sleep(150, undefined));
-    return await until(what, slowly, WAIT_MS).catch(async (error: Error) => {
-      for (const node of this.nodes) {
-        const outputs = ["job-output", "driver-errors"].map((name) =>
-          join(node.agentRunDir, "mysql-db-server", name),
-        );
-        const { stdout } = await run("tail", ["-n", "15", node.host!.pathOf(LOG), ...outputs]);
-        error.message += `\n${node.name}: ${JSON.stringify(await attributesOf(node), null, 1)}\n${stdout}`;
-      }
-      throw error;
-    });
-  }
-
-  /** Waits until one of these nodes accepts writes at the address, and each of the others could take over. */
   async primary(nodes = this.nodes): Promise<LabNode> {
     return await this.until(`${nodes.length} nodes replicate`, async () => {
-      const report = await nodes[0]!.report();
-      const rows = report?.transition.state === "idle" ? report.resources : [];
-      const holder = rows.find(({ id }) => id === "db-ip")?.nodes[0];
-      const primary = nodes.find(({ name }) => name === holder);
-      const ready = rows.filter((row) => row.role === "Unpromoted" && row.replication?.canTakeOver);
-      if (primary === undefined || ready.length !== nodes.length - 1) return undefined;
+      const primary = await this.reportedPrimary(nodes);
+      if (primary === undefined) return undefined;
       const [state] = (await tryAsRoot(primary, [READINESS])) ?? [];
       return (
-        state?.["readers"] === String(ready.length) &&
+        state?.["readers"] === String(nodes.length - 1) &&
         (await primary.hasAddress(ADDRESS)) &&
         primary
       );
     });
   }
 
-  async write(primary: LabNode, key: string): Promise<void> {
-    const insert = `REPLACE INTO shop.written VALUES ('${key}')`;
-    await this.until(`${key} is confirmed`, () => tryAsRoot(primary, [insert]));
-    this.#confirmed.push(key);
+  protected async insert(node: LabNode, key: string): Promise<boolean> {
+    return (await tryAsRoot(node, [`REPLACE INTO shop.written VALUES ('${key}')`])) !== undefined;
   }
 
-  /** Waits for the primary, writes a key, and expects every confirmed key on each node. */
-  async verify(key: string, nodes = this.nodes): Promise<LabNode> {
-    const primary = await this.primary(nodes);
-    await this.write(primary, key);
-    for (const node of nodes) {
-      await this.until(`${node.name} has ${key}`, async () => (await keysOn(node)).includes(key));
-      expect(await keysOn(node)).toEqual(expect.arrayContaining(this.#confirmed));
-    }
-    return primary;
+  protected keys(node: LabNode): Promise<string[]> {
+    return keysOn(node);
   }
 
-  async statusSays(node: LabNode, text: string): Promise<void> {
-    await this.until(`status says "${text}"`, async () =>
-      JSON.stringify((await node.report()) ?? "").includes(text),
-    );
+  protected logFiles({ host, agentRunDir }: LabNode): string[] {
+    const outputs = ["job-output", "driver-errors"];
+    return [
+      host!.pathOf(LOG),
+      ...outputs.map((name) => join(agentRunDir, "mysql-db-server", name)),
+    ];
   }
 
   async healthy(node: LabNode): Promise<void> {
@@ -146,6 +116,31 @@ export class MysqlLab {
     await this.until("a commit waits", async () => (await valueOn(node, waiting)) === "1");
   }
 
+  /** Starts a server as an operator or the package's unit would. */
+  async startByHand(node: LabNode, options = ""): Promise<void> {
+    const program = this.engine === "MySQL" ? `${MYSQL_BIN}/mysqld` : "mariadbd";
+    const command = `${node.host!.commands} && install -d -o mysql /run/mysqld && exec ${program} --user=mysql ${options}`;
+    this.lab.spawn(node.namespace, "unshare", ["--mount", "--uts", "sh", "-c", command]);
+    await this.until(`${node.name} answers`, () => valueOn(node, "1"));
+  }
+
+  /** Takes a node out of service, and waits until its server has ended. */
+  async standby(node: LabNode): Promise<void> {
+    await succeed(node.paceline("node", "standby", node.name));
+    await this.until("the server has ended", async () => this.serverPid(node) === undefined);
+  }
+
+  /** Replaces the settings of the short form, apart from the address and the programs. */
+  async define(node: LabNode, ...settings: string[]): Promise<void> {
+    const file = join(node.directory, "next.yaml");
+    const text = readFileSync(node.configFile, "utf8").replace(
+      /mysql: \{.*address:/,
+      () => `mysql: { ${[...settings, "address:"].join(", ")}`,
+    );
+    writeFileSync(file, this.engine === "MySQL" ? withMysql(text) : text);
+    await succeed(node.paceline("config", "apply", file, "--yes"));
+  }
+
   /** Translates the names of variables and options. */
   term(text: string): string {
     if (this.engine === "MySQL") return text;
@@ -166,6 +161,14 @@ export class MysqlLab {
 
 const READINESS = `SELECT count(*) AS readers FROM information_schema.processlist
   WHERE command LIKE 'Binlog Dump%' AND user LIKE 'paceline\\_%' AND NOT @@global.read_only`;
+
+export function addOptions(node: LabNode, ...lines: string[]): void {
+  writeFileSync(node.host!.pathOf("/etc/mysql/conf.d/own.cnf"), `[mysqld]\n${lines.join("\n")}\n`);
+}
+
+export function serverLog(node: LabNode): string {
+  return readFileSync(node.host!.pathOf(LOG), "utf8");
+}
 
 export async function keysOn(node: LabNode): Promise<string[]> {
   return [...(await MARIADB.keys(node))];

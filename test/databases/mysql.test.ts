@@ -25,7 +25,7 @@ for (const engine of ENGINES) {
       await succeed(first.paceline("resource", "reinit", "db", replica.name));
       await db.verify("copied");
       expect(db.nodes.filter((node) => setAside(node).length > 0)).toEqual([replica]);
-      await db.statusSays(first, "set aside /var/lib/mysql/.paceline/replaced-");
+      await db.problem(first, "set aside /var/lib/mysql/.paceline/replaced-");
     });
   });
 }

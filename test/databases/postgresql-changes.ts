@@ -2,7 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { asOwner } from "./postgresql-archive.ts";
-import { attributesOf, DATA, type PostgresqlLab, pathOn, sql, succeed } from "./postgresql-lab.ts";
+import { DATA, type PostgresqlLab, pathOn, sql, succeed } from "./postgresql-lab.ts";
+import { attributesOf } from "./replicated-lab.ts";
 
 /** Writes 5 MB of WAL. */
 export const BULK = "select pg_logical_emit_message(true, '', repeat('x', 5000000))";

@@ -5,7 +5,6 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
-  attributesOf,
   CREATE,
   DATA,
   DEBIAN_PROGRAMS,
@@ -18,6 +17,7 @@ import {
   succeed,
   TEST_MS,
 } from "./postgresql-lab.ts";
+import { attributesOf } from "./replicated-lab.ts";
 
 describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TEST_MS }, () => {
   test("a copy without any WAL gets it by streaming", async () => {

@@ -1,4 +1,3 @@
-import { execFileSync } from "node:child_process";
 import { renameSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
@@ -17,46 +16,13 @@ import {
   succeed,
   TEST_MS,
 } from "./postgresql-lab.ts";
+import { issueCertificates } from "./test-certificates.ts";
 
 const PLACE = "/etc/postgresql";
 const SSL = `parameters: { ssl: on, ssl_cert_file: ${PLACE}/node.crt, ssl_key_file: ${PLACE}/node.key }`;
 const AUTHORITY = "our ca's.crt";
 const ENCRYPTED =
   "select count(*) filter (where ssl), count(*) from pg_stat_replication join pg_stat_ssl using (pid)";
-
-/** Gives each node a certificate for its address, the authority's certificate, and that of a stranger. */
-function issueCertificates(db: PostgresqlLab): void {
-  const key = `${db.lab.directory}/ca.key`;
-  const authority = `${db.lab.directory}/ca.crt`;
-  const create = (name: string, ...options: string[]) => {
-    const curve = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"];
-    execFileSync(
-      "openssl",
-      ["req", "-x509", "-nodes", ...curve, "-subj", `/CN=${name}`, ...options],
-      { stdio: "pipe" },
-    );
-  };
-  create("authority", "-keyout", key, "-out", authority);
-  for (const node of db.nodes) {
-    const place = pathOn(node, PLACE);
-    const address = ["-addext", `subjectAltName=IP:10.77.0.${node.index}`];
-    create(
-      node.name,
-      "-CA",
-      authority,
-      "-CAkey",
-      key,
-      ...address,
-      "-keyout",
-      `${place}/node.key`,
-      "-out",
-      `${place}/node.crt`,
-    );
-    create("stranger", "-keyout", `${place}/stranger.key`, "-out", `${place}/stranger.crt`);
-    execFileSync("cp", [authority, `${place}/${AUTHORITY}`]);
-    execFileSync("chown", ["-R", "postgres:", place]);
-  }
-}
 
 /** Connects as a replica would, but without TLS. */
 async function admitsPlaintext(from: LabNode, to: LabNode): Promise<boolean> {
@@ -73,7 +39,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, "/usr/bin/openssl"))(
   () => {
     test("requires and verifies TLS, also for copies and rewinds", async () => {
       const db = new PostgresqlLab();
-      issueCertificates(db);
+      issueCertificates(db.lab, PLACE, AUTHORITY, "postgres");
       db.start();
       const primary = await db.verify("first");
       const [replica, other] = db.others(primary);
@@ -119,7 +85,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, "/usr/bin/openssl"))(
 
     test("obeys the user's rule against connections without TLS", async () => {
       const db = new PostgresqlLab(SSL);
-      issueCertificates(db);
+      issueCertificates(db.lab, PLACE, AUTHORITY, "postgres");
       db.start();
       const primary = await db.verify("first");
       const [replica] = db.others(primary);

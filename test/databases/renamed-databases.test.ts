@@ -3,15 +3,9 @@ import { expect, onTestFinished, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { ExampleLab } from "./example-lab.ts";
-import {
-  attributesOf,
-  DEBIAN_PROGRAMS,
-  PostgresqlLab,
-  setAside,
-  succeed,
-  TEST_MS,
-} from "./postgresql-lab.ts";
+import { DEBIAN_PROGRAMS, PostgresqlLab, setAside, succeed, TEST_MS } from "./postgresql-lab.ts";
 import { REDIS_LONG_FORM, replicating } from "./redis.ts";
+import { attributesOf } from "./replicated-lab.ts";
 
 const command = (node: LabNode, line: string) => succeed(node.paceline(...line.split(" ")));
 
