@@ -89,7 +89,7 @@ function setAside(host: MysqlHost, { name, reason, binlog, binlogIndex }: Replac
   const { data, owner, workDirectory } = host;
   const directory = dirname(binlog);
   const isLog = (file: string): boolean =>
-    /^\.(\d+(\.idx)?|state)$/.test(file.replace(basename(binlog), ""));
+    /^\.(\d+(\.idx)?|state|index)$/.test(file.replace(basename(binlog), ""));
   const logs = namesIn(directory).filter(
     (file) => file.startsWith(basename(binlog)) && isLog(file),
   );
