@@ -65,6 +65,19 @@ for (const engine of ENGINES) {
       await db.verify("restarted", replicas);
     });
 
+    test("confirms no waiting commit when it stops a primary", async () => {
+      const db = new MysqlLab(engine);
+      const primary = await db.start();
+      await db.block(primary, "output", "tcp sport 3306");
+      const waiting = ["a", "b", "c"].map((key) =>
+        tryAsRoot(primary, [`INSERT INTO shop.written VALUES ('${key}')`], TEST_MS),
+      );
+      await db.commitWaits(primary);
+      await primary.stop();
+      expect(await Promise.all(waiting)).toEqual([undefined, undefined, undefined]);
+      await db.verify("failed-over", db.others(primary));
+    });
+
     test("commits without replicas with durability: async, and fails over", async () => {
       const db = new MysqlLab(engine, ["durability: async"]);
       for (const node of db.nodes) node.start();
