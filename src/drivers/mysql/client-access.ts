@@ -1,7 +1,7 @@
 /* The agent uses the server's socket and keeps its session, so its own queries do not show that clients can connect. */
 import { isIPv4 } from "node:net";
 import type { Millis } from "../../core/units.ts";
-import { databaseName, serviceAddresses } from "../common/service-addresses.ts";
+import { databaseName, serviceAddresses } from "../common/database-addresses.ts";
 import type { ServerObserver } from "./mysql-server-observer.ts";
 
 const FULL_MS: Millis = 3_000;

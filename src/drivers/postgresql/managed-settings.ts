@@ -10,8 +10,8 @@ import { errorText } from "../../core/error-text.ts";
 import type { Millis } from "../../core/units.ts";
 import { readProc } from "../../io/process/proc-files.ts";
 import type { Peer } from "../../replication/replica-group.ts";
+import { serviceAddresses } from "../common/database-addresses.ts";
 import { readText } from "../common/runtime-files.ts";
-import { serviceAddresses } from "../common/service-addresses.ts";
 import { type AccessNeeds, composeAccess, definedRules } from "./access-rules.ts";
 import {
   flatten,

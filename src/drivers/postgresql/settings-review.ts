@@ -3,7 +3,7 @@ import { realpathSync } from "node:fs";
 import { connect } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { ServerReview } from "../../replication/replication-steps.ts";
-import { databaseName, serviceAddresses } from "../common/service-addresses.ts";
+import { databaseName, serviceAddresses } from "../common/database-addresses.ts";
 import { listOf, settingsOf } from "./config-lines.ts";
 import {
   commandLine,
