@@ -16,10 +16,11 @@ nodes:
     addresses: [10.0.0.1, 10.1.0.1]   # one per link; or just `node1: 10.0.0.1`
     votes: 1                          # 0 or more
     role: full                        # witness: votes and never runs anything; remote: simulate only
+    site: east                        # for all nodes or none; see `paceline help sites`
     attributes: { rack: a, standby: false, maintenance: false }
     utilization: { cpu: 8, memory: 16384 }
-  node2: { addresses: [10.0.0.2, 10.1.0.2] }
-  witness: { addresses: [10.0.0.3, 10.1.0.3], role: witness }
+  node2: { addresses: [10.0.0.2, 10.1.0.2], site: west }
+  witness: { addresses: [10.0.0.3, 10.1.0.3], role: witness, site: office }
 
 messaging:
   transport: multicast                # or unicast
@@ -41,6 +42,7 @@ quorum:                               # votequorum's options, and tie-breakers
   # disk: /dev/disk/by-id/shared      # a small shared device or file with a slot per node
   # arbiter: 10.0.0.9:7799            # a `pacelined --arbiter` outside the cluster
   # arbiter-key-file: /etc/paceline/arbiter.key   # a separate key, to keep the cluster key off the arbiter
+  # tie-breaker-site: office          # where the arbiter, the disk or the ping targets are
 
 # Most properties are Pacemaker's cluster options. By default, no-quorum-policy is ignore for
 # two nodes that hold only addresses and have no tie-breaker, and fencing-enabled is true if there are devices.
@@ -138,9 +140,10 @@ resources:
     notify: { master: /etc/up.sh, backup: /etc/down.sh, fault: /etc/fault.sh, stop: /etc/stop.sh, any: /etc/notify.sh, timeout: 30s }
   db: { agent: stateful, operations: { monitor: [ { interval: 10s, role: Promoted }, { interval: 11s, role: Unpromoted } ] } }
   orders:                             # a replicated PostgreSQL database: orders, orders-server and orders-ip
-    postgresql:                       # also: address, nic, read-address, nodes, data-directory, bin-directory, config-file
+    postgresql:                       # also: address, nic, read-address, provider-address, nodes, data-directory, bin-directory, config-file
       durability: sync                # async
       without-replica: wait           # continue
+      confirm-at: other-site          # same-site
       max-retained-wal: 8GB
       max-lag: 16MB                   # for the successor of an async primary, and for the read address; default: no limit
       user: postgres

@@ -5,6 +5,7 @@ import { overrideId } from "../model/cluster/override-id.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
+import { sitesOf, targetedSite } from "../model/definition/node-sites.ts";
 import { serverIds } from "../model/definition/service-definition.ts";
 import {
   type FoundResource,
@@ -44,6 +45,8 @@ function checkForm(override: Override, now: WallTime): Diagnostic | undefined {
 function checkTarget(definition: Definition, override: Override): Diagnostic | undefined {
   const { kind, target } = override;
   if (isServerOverride(kind)) return checkServer(definition, target);
+  const site = targetedSite(target);
+  if (kind === "standby" && site !== undefined) return checkSite(definition, site);
   const isNode = nodeNames(definition).includes(target);
   if (kind === "standby" || (kind === "maintenance" && isNode))
     return checkNode(definition, target, kind);
@@ -51,6 +54,16 @@ function checkTarget(definition: Definition, override: Override): Diagnostic | u
   if (found === undefined) return unknownResource(definition, target, kind === "maintenance");
   if (kind === "migrate" || kind === "ban") return checkPlace(definition, override, found);
   return checkNotInstanced(found, kind);
+}
+
+function checkSite({ nodes }: Definition, site: string): Diagnostic | undefined {
+  const sites = sitesOf(nodes);
+  if (!sites.includes(site))
+    return diagnostic("UNKNOWN_SITE", `there is no site ${site}`, didYouMean(site, sites));
+  if (nodes.some((node) => node.site === site && node.role === "full")) return undefined;
+  return invalid(
+    `site ${site} has only witnesses: it runs no resources, so standby has no meaning there`,
+  );
 }
 
 function checkServer(definition: Definition, target: string): Diagnostic | undefined {

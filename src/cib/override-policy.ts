@@ -1,6 +1,7 @@
 import { earliest } from "../core/timers.ts";
 import type { WallTime } from "../core/units.ts";
 import { isServerOverride, type Override } from "../model/cluster/cib.ts";
+import { isTargeted } from "../model/definition/node-sites.ts";
 import type {
   LocationConstraint,
   PolicyDefinition,
@@ -26,7 +27,7 @@ export interface OverriddenPolicy {
  *
  * | override             | becomes                                                                |
  * |----------------------|------------------------------------------------------------------------|
- * | standby NODE         | node attribute standby=on (crm_standby)                                |
+ * | standby NODE or SITE | node attribute standby=on (crm_standby)                                |
  * | maintenance NODE     | node attribute maintenance=true                                        |
  * | maintenance RESOURCE | meta attribute maintenance=true, of its members too                    |
  * | migrate RESOURCE     | location INFINITY to the node, for the role if one is given            |
@@ -97,8 +98,9 @@ function addEffect(policy: PolicyDefinition, override: Override, effects: Effect
   const isNode = policy.nodes.some((node) => node.name === target);
   const resource = findResource(policy, target);
   if (kind === "standby") {
-    if (isNode) effects.set(effects.nodes, target, "standby", "on");
-    return isNode;
+    const nodes = policy.nodes.filter((node) => isTargeted(target, node));
+    for (const { name } of nodes) effects.set(effects.nodes, name, "standby", "on");
+    return nodes.length > 0;
   }
   if (kind === "maintenance" && isNode) {
     effects.set(effects.nodes, target, "maintenance", "true");

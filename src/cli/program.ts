@@ -18,6 +18,7 @@ import { addResourceCommands } from "./resource/program-resource.ts";
 import { addServerCommands } from "./server/program-server.ts";
 import { addSetupCommands } from "./setup/program-setup.ts";
 import { addSimulateCommands } from "./simulate/program-simulate.ts";
+import { addSiteCommands } from "./site/program-site.ts";
 import { addStatusCommands } from "./status/program-status.ts";
 import { addTicketCommands } from "./ticket/program-ticket.ts";
 
@@ -36,6 +37,7 @@ export function buildProgram(programHost: ProgramHost): Command {
   const maker = commandMaker(programHost);
   addStatusCommands(program, maker);
   addNodeCommands(program, maker);
+  addSiteCommands(program, maker);
   addResourceCommands(program, maker);
   addConfigCommands(program, maker);
   addEditCommands(program, maker);

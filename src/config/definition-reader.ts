@@ -1,4 +1,5 @@
 import type { Definition } from "../model/definition/definition.ts";
+import { sitesOf } from "../model/definition/node-sites.ts";
 import type {
   PolicyDefinition,
   PrimitiveDefinition,
@@ -63,7 +64,7 @@ export function readDefinition(
   const start: Span = { start: map.span.start, end: map.span.start + 1 };
   const expanded = expandDatabases(context, map);
   const read = readSections(context, new MapFields(context, expanded, "the definition", start));
-  const preferences = preferenceConstraints(context, read.resources);
+  const preferences = preferenceConstraints(context, read.resources, read.nodes);
   const requirements = requirementConstraints(context, read.resources, read.checks);
   const implied = [...preferences, ...requirements, ...read.services.constraints];
   const sections = {
@@ -177,6 +178,7 @@ function readSections(context: LoadContext, fields: MapFields) {
     drills: readDrills(context, fields.entry("drills"), [
       ...keysOf(fields.value("resources")),
       ...keysOf(fields.value("nodes")),
+      ...sitesOf(nodes.map(({ policy }) => policy)),
     ]),
     access: readAccess(context, fields.entry("access")),
     monitoring: readMonitoring(context, fields.entry("monitoring")),
@@ -202,6 +204,7 @@ function checkSections(
   // Use the keys as written, so that an unreadable entry is not also reported as undeclared.
   checkReferences(context, {
     nodes: keysOf(fields.value("nodes")),
+    sites: sitesOf(nodes.map(({ policy }) => policy)),
     resources: declaredResources(sections),
     templates: keysOf(fields.value("templates")),
     tags: [...sections.tags.keys()],

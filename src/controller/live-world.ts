@@ -1,5 +1,10 @@
 import type { ValuesOf } from "../health/catalogue/catalogue.ts";
-import { agentReports, readAgentMessage, readReplication } from "../model/agents/agent-report.ts";
+import {
+  agentReports,
+  type Replication,
+  readAgentMessage,
+  readReplication,
+} from "../model/agents/agent-report.ts";
 import { isDc } from "./contracts/node-facts.ts";
 import type { ForecastFacts, ForecastWorld } from "./forecast/loss-scenario.ts";
 import { reasonUnfenceable } from "./forecast/loss-scenario.ts";
@@ -47,6 +52,10 @@ function liveFacts(parts: NodeParts): ForecastFacts {
   const guarded = watchdogTargets(node);
   const disks = trustWarnings(node, peers.trust).find(({ code }) => code === "NO_FAILOVER");
   const needed = (disks?.values as ValuesOf<"NO_FAILOVER"> | undefined)?.needed;
+  const reporting = (name: string, isSo: (replication: Replication) => boolean): string[] =>
+    agentReports("replication", status.get(name)?.attributes).flatMap(([id, text]) =>
+      isSo(readReplication(text)) ? id : [],
+    );
   const members = [...node.members().keys()].sort().map((name) => ({
     name,
     unfenceable: held.has(name)
@@ -56,6 +65,8 @@ function liveFacts(parts: NodeParts): ForecastFacts {
     isNeededToCommit: needed !== undefined && (needed.length === 0 || needed.includes(name)),
     lacksTieBreaker: status.get(name)?.attributes[TIE_BREAKER_FAILS] !== undefined,
     leftActive: leftActiveOn(node, status, name),
+    leads: reporting(name, ({ state }) => state === "primary"),
+    confirms: reporting(name, ({ isSync }) => isSync === true),
     agentErrors: agentReports("problem", status.get(name)?.attributes).map(
       ([id, text]) => [id, readAgentMessage(text).text] as const,
     ),
@@ -64,9 +75,9 @@ function liveFacts(parts: NodeParts): ForecastFacts {
     !node.members().has(name) && ["left", "fenced"].includes(status.departure(name) ?? "");
   return {
     members,
-    needReplica: members
-      .flatMap(({ name }) => agentReports("replication", status.get(name)?.attributes))
-      .flatMap(([id, text]) => (readReplication(text).commits ? id : [])),
+    needReplica: members.flatMap(({ name }) =>
+      reporting(name, ({ commits }) => commits !== undefined),
+    ),
     excused: [...parts.definition.store.excused()],
     dismissed: node.definition.nodes.map(({ name }) => name).filter(isDismissed),
   };

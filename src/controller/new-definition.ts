@@ -1,4 +1,5 @@
 import { HAVE_RUN_RECORD } from "../cib/block-records.ts";
+import { LAST_SITES_RECORD } from "../cib/last-sites.ts";
 import { compareEpochs } from "../consensus/epoch.ts";
 import { note } from "../core/note.ts";
 import { DRBD_RECORD } from "../drbd/copy-record.ts";
@@ -141,6 +142,7 @@ function cibChanged(
     (command?.kind === "set-attribute" &&
       (isGraceAttribute(command.name) ||
         command.name === HAVE_RUN_RECORD ||
+        command.name === LAST_SITES_RECORD ||
         (command.name.startsWith(RECORD_PREFIX) &&
           !command.name.startsWith(RECORD_PREFIX + DRBD_RECORD)))) ||
     (command?.kind === "remove-overrides" && command.ids.length === 0);

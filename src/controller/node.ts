@@ -210,6 +210,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.takeover.settle(node, parts.definition.store, coordinator.status, parts.fencing);
     parts.peers.shares.settle(node, coordinator.plan);
     parts.planning.witnesses.reconcile(node, coordinator);
+    parts.planning.sites.reconcile(node, coordinator);
     settleReturns(node, executor, parts.fencing);
     parts.blocks.settle(coordinator.plan, coordinator.runner.isIdle && !coordinator.settled);
     settleGrace(parts);

@@ -1,5 +1,6 @@
 import type { WallTime } from "../core/units.ts";
 import type { PeerEvent } from "../model/cluster/peer.ts";
+import { siteOf } from "../model/definition/node-sites.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { storeFailed } from "./cib-changes.ts";
 import type { NodeInput } from "./contracts/node-io.ts";
@@ -138,7 +139,8 @@ function readRequest(parts: NodeParts, requestId: number, request: ControlReques
     return;
   }
   if (request.method === "setting") {
-    respond(readSetting(parts.definition.active.policy(node.cib, node.wall()).policy, request));
+    const { policy } = parts.definition.active.policy(node.cib, node.wall());
+    respond(readSetting(policy, request, siteOf(node.definition.nodes, node.self)));
     return;
   }
   const reply =

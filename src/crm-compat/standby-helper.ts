@@ -1,5 +1,6 @@
 import { isTrue } from "../core/written-boolean.ts";
 import { overrideId } from "../model/cluster/override-id.ts";
+import { isTargeted } from "../model/definition/node-sites.ts";
 import {
   authorOf,
   type Helper,
@@ -57,7 +58,9 @@ export async function answerStandby(
     const { overrides, nodes } = await context.ask({ method: "status" });
     const found = nodes.find(({ name }) => name === node);
     if (found === undefined) throw noSuch();
-    const isOn = overrides.some((each) => each.id === id) || isTrue(found.attributes["standby"]);
+    const isOn =
+      overrides.some(({ kind, target }) => kind === "standby" && isTargeted(target, found)) ||
+      isTrue(found.attributes["standby"]);
     const state = isOn ? "on" : "off";
     context.out(quiet ? `${state}\n` : `scope=nodes  name=standby value=${state}\n`);
   } else if (isTrue(value)) {

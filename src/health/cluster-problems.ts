@@ -55,7 +55,12 @@ function tieBreakerProblems(breaker: StatusReport["quorum"]["tieBreaker"]): Prob
 }
 
 /** A gap needs no warning of its own while status shows a node or a resource that is out of service. */
-export function failoverProblems({ nodeLosses: losses = [], nodes }: StatusReport): Problem[] {
+export function failoverProblems({
+  nodeLosses = [],
+  siteLosses = [],
+  nodes,
+}: StatusReport): Problem[] {
+  const losses = [...nodeLosses, ...siteLosses];
   const gaps = losses.flatMap((loss) => loss.gaps).filter(({ cause }) => cause !== "UNMANAGED");
   if (gaps.length === 0 || nodes.some(({ state }) => state !== "online")) return [];
   return [problem("FAILOVER_GAP", { losses })];

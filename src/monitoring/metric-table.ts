@@ -98,6 +98,17 @@ export const METRICS = {
     "resource",
     "node",
   ),
+  replication_site_safe: gauge(
+    "1: only replicas at other sites confirm this primary's commits.",
+    "resource",
+    "node",
+  ),
+  replication_site_loss_bytes: gauge(
+    "The WAL that the loss of the primary's site would cost; absent while no other site receives it.",
+    "resource",
+    "node",
+  ),
+  replication_site_loss_transactions: gauge("The same for MariaDB and MySQL.", "resource", "node"),
   service_up: gauge("1: the service has enough working servers, and its address is up.", "service"),
   service_servers_working: gauge("How many servers of the service work.", "service"),
   server_state: gauge("1 for the state that the server is in.", "service", "server", "state"),

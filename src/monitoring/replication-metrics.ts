@@ -35,5 +35,17 @@ export function replicationMetrics({ resources }: StatusReport): Metric[] {
       "replication_can_take_over",
       of(({ canTakeOver }) => canTakeOver),
     ),
+    metric(
+      "replication_site_safe",
+      of(({ siteLoss }) => siteLoss?.isSafe),
+    ),
+    metric(
+      "replication_site_loss_bytes",
+      of(({ siteLoss }) => siteLoss?.bytes),
+    ),
+    metric(
+      "replication_site_loss_transactions",
+      of(({ siteLoss }) => siteLoss?.transactions),
+    ),
   ];
 }

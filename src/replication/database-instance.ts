@@ -118,9 +118,11 @@ export class DatabaseInstance {
   /** This node as its next report would show it. */
   get own(): Peer {
     const name = this.settings.self;
+    const { addresses = [], site } = this.#peers.find((each) => each.name === name) ?? {};
     return {
       name,
-      addresses: this.#peers.find((each) => each.name === name)?.addresses ?? [],
+      addresses,
+      site,
       phase: this.report.phase,
       copy: this.label?.copy ?? this.forkedCopy ?? this.unlabelled?.system ?? BLANK,
       port: this.server.port,

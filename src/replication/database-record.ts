@@ -45,9 +45,6 @@ export interface DatabaseRecord {
   readonly mode: Durability;
 }
 
-/** Release 0.3 parses no more. */
-export const MEMBERS_MAX = 2;
-
 /** An empty field of a record or report. */
 export const BLANK = "-";
 

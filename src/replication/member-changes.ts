@@ -41,7 +41,7 @@ export function* maintainMembers(db: DatabaseInstance): Procedure {
 
 /** The record promises `sync` only when commits wait, and with a floor that includes all earlier ones. */
 function* changeDurability(db: DatabaseInstance, current: readonly CopyId[]): Procedure {
-  const members = preferredMembers(current, []);
+  const members = preferredMembers(db.group, db.settings, current);
   if (db.settings.durability === "async") yield* recordAndAllow(db, { mode: "async" });
   else if (members.length > 0) {
     const isRecorded = members.join() === db.record.members.join();
@@ -85,7 +85,9 @@ function* chooseMembers(
   if (needsReplica) db.tell({ replication: "state=primary commits=confirmed" });
   if (current.length > 0) {
     yield* step("forget", "without-replica");
-    return preferredMembers(current, yield* db.nodesReporting("voting=slow", "voting=stuck"));
+    const slow = yield* db.nodesReporting("voting=slow", "voting=stuck");
+    const stuck = slow.length === 0 ? [] : yield* db.nodesReporting("voting=stuck");
+    return preferredMembers(db.group, db.settings, current, { stuck, slow });
   }
   if (!(yield* step("hasLasted", "without-replica", WITHOUT_REPLICA_MS))) return db.record.members;
   if (!needsReplica) return [];

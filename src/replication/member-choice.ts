@@ -1,15 +1,11 @@
-import {
-  type Confirmers,
-  type CopyId,
-  type DatabaseRecord,
-  MEMBERS_MAX,
-  nodeOf,
-} from "./database-record.ts";
+import { bestPlaced, MEMBERS_MAX } from "../model/agents/confirming-site.ts";
+import { type Confirmers, type CopyId, type DatabaseRecord, nodeOf } from "./database-record.ts";
 import { canVote, holderOf, isInPhase, type Peer, type ReplicaGroup } from "./replica-group.ts";
 import { isVote, type Vote } from "./vote-count.ts";
 
 interface MemberSettings {
   readonly neverConfirm?: readonly string[];
+  readonly confirmAt?: string | undefined;
 }
 
 /** The members after an election: voters on the winning timeline, preferably those that were recorded. */
@@ -25,7 +21,10 @@ export function firstMembers(
     (each) =>
       isVote(group, each) && engine.timelineOf(each.position) === engine.timelineOf(best.position),
   );
-  return copiesOf(voters, settings, candidate).slice(0, MEMBERS_MAX);
+  return atBestSites(group, settings, candidate, copiesOf(voters, settings, candidate)).slice(
+    0,
+    MEMBERS_MAX,
+  );
 }
 
 /** The replicas that may be members if they have caught up, in order of preference. */
@@ -36,13 +35,36 @@ export function eligibleMembers(group: ReplicaGroup, settings: MemberSettings): 
   return copiesOf([...members, ...followers], settings, group.record.primary);
 }
 
-/** Every member's vote is needed, so one that could not vote promptly confirms only as a last resort. */
+/**
+ * Every member's vote is needed. So a replica that could not vote confirms only as a last resort, and a slow one
+ * only if no prompt one is as well placed. One member at the primary's site would be lost with it.
+ */
 export function preferredMembers(
+  group: ReplicaGroup,
+  settings: MemberSettings,
   current: readonly CopyId[],
-  slowNodes: readonly string[],
+  {
+    stuck = [],
+    slow = [],
+  }: { readonly stuck?: readonly string[]; readonly slow?: readonly string[] } = {},
 ): CopyId[] {
-  const prompt = current.filter((each) => !slowNodes.includes(nodeOf(each)));
-  return prompt.length > 0 ? prompt.slice(0, MEMBERS_MAX) : current.slice(0, MEMBERS_MAX);
+  const placed = atBestSites(group, settings, group.record.primary, avoiding(stuck, current));
+  return avoiding(slow, placed).slice(0, MEMBERS_MAX);
+}
+
+function avoiding(nodes: readonly string[], copies: readonly CopyId[]): readonly CopyId[] {
+  const others = copies.filter((each) => !nodes.includes(nodeOf(each)));
+  return others.length > 0 ? others : copies;
+}
+
+function atBestSites(
+  { peers }: ReplicaGroup,
+  { confirmAt }: MemberSettings,
+  primary: CopyId,
+  copies: readonly CopyId[],
+): CopyId[] {
+  const nodes = bestPlaced(copies.map(nodeOf), peers, nodeOf(primary), confirmAt);
+  return copies.filter((each) => nodes.includes(nodeOf(each)));
 }
 
 function copiesOf(

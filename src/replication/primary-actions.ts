@@ -1,4 +1,5 @@
 /* The next step of a running primary. */
+
 import { adoptRunningPrimary } from "./adoption-actions.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import type { CopyId, DatabaseRecord } from "./database-record.ts";
@@ -7,6 +8,7 @@ import { confirmersOf, maintainMembers, recordAndAllow } from "./member-changes.
 import { checkSpace } from "./replica-reports.ts";
 import { loadPassword } from "./replication-password.ts";
 import { isMarked, type Procedure, step } from "./replication-steps.ts";
+import { reportSiteProtection } from "./site-protection.ts";
 import { noteChecked } from "./timeline-origin.ts";
 
 export function* actAsPrimary(db: DatabaseInstance): Procedure {
@@ -49,6 +51,7 @@ function* reportRisks(db: DatabaseInstance): Procedure {
   if (lostSlots) db.report.replication += ` lost-slots=${lostSlots}`;
   if (confirmersOf(db) === "alone" && db.server.state === "primary" && !db.server.hasCurrentReplica)
     db.report.replication += " ahead=yes";
+  yield* reportSiteProtection(db);
   const unreplicated = yield* step("recall", "unreplicated");
   if (unreplicated)
     db.warn(

@@ -35,6 +35,7 @@ export type Suspicion = "restarted" | "demotion";
 export interface Peer extends PeerReport {
   readonly name: string;
   readonly addresses: readonly string[];
+  readonly site?: string | undefined;
 }
 
 /** One node's knowledge of all data nodes, including itself. Any of it may be stale. */
@@ -49,6 +50,7 @@ export interface ReplicaGroup {
 export function parsePeer({
   name,
   addresses,
+  site,
   isOnline,
   value,
 }: RecordAnswer["nodes"][number]): Peer {
@@ -58,6 +60,7 @@ export function parsePeer({
   return {
     name,
     addresses,
+    site,
     phase: isOnline ? (phase as Phase) : "offline",
     copy,
     port,

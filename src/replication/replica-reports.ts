@@ -1,4 +1,5 @@
 /* What a standby reports about its fitness: for the primary's choice of members, the DC and the operator. */
+import { siteOf } from "../model/definition/node-sites.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
 import { nodeOf } from "./database-record.ts";
 import { canVote, holderOf } from "./replica-group.ts";
@@ -65,8 +66,22 @@ export function* setScore(db: DatabaseInstance): Procedure {
   )
     report.score = SCORE.outvoted;
   else if (db.isRecordedPrimary) report.score = SCORE.lastPrimary;
-  else if (db.isMember) report.score = SCORE.member;
+  else if (db.isMember || isLocalSuccessor(db, server)) report.score = SCORE.member;
   else if (engine.timelineOf(server.position) === record.timeline) report.score = SCORE.replica;
+}
+
+/** It ranks with the members at other sites, from which it fetches what it lacks. The planner then prefers its site. */
+function isLocalSuccessor(
+  { engine, record, group, own }: DatabaseInstance,
+  { position, replay }: StandbyState,
+): boolean {
+  return (
+    own.site !== undefined &&
+    own.site === siteOf(group.peers, nodeOf(record.primary)) &&
+    replay === "current" &&
+    record.floor !== undefined &&
+    engine.includes(position, record.floor)
+  );
 }
 
 export function* checkSpace(db: DatabaseInstance): Procedure<boolean> {

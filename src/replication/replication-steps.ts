@@ -15,6 +15,8 @@ export interface InstanceSettings {
   /** Limits the lag of an `async` primary's successor, and of the holder of the read address. */
   readonly maxLagBytes?: bigint | undefined;
   readonly neverConfirm?: readonly string[];
+  /** With sites: where the members should be. The default is `other-site`. */
+  readonly confirmAt?: string | undefined;
   readonly neverPromote?: readonly string[];
   readonly hasReadAddress?: boolean;
 }
@@ -235,6 +237,8 @@ export interface PrimarySteps {
   isEnforced(confirmers: Confirmers): boolean;
   /** The copies that were at most a few seconds behind in the last observation. */
   selectCurrent(copies: readonly CopyId[]): CopyId[];
+  /** The least that one of these copies has yet to store, in the engine's `logUnit`; undefined if none is streaming. */
+  measureLag(copies: readonly CopyId[]): number | undefined;
   haveFlushed(copies: readonly CopyId[], position: Position): boolean;
   /** Starts a checkpoint, or returns true if one with this tag has ended. All sessions then obey earlier settings. */
   checkpoint(tag?: string): boolean;

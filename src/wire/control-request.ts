@@ -97,7 +97,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     "cleanup?": { fields: { "resource?": "string", "node?": "string" } },
     "attribute?": { fields: { node: "string", name: "string", value: "string" } },
   },
-  simulate: { lost: "strings" },
+  simulate: { lost: "strings", "sites?": "strings" },
   wait: { timeoutMs: "integer" },
   timeline: { "limit?": "integer" },
   "fence-history": {},

@@ -31,6 +31,8 @@ export interface DrillKind {
   readonly lyingDevices?: true;
   /** Runs this shipped example with real servers and writing clients. */
   readonly database?: "postgresql" | "redis" | "mariadb" | "mysql";
+  /** Runs the example with three sites, with this database. */
+  readonly sites?: "postgresql" | "mariadb";
 }
 
 /** The client of the lab, which stands where a gateway would. */
@@ -121,6 +123,8 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "mariadb-unfenced", nodes: 3, fenced: false, database: "mariadb" },
   { name: "mysql-fenced", nodes: 3, fenced: true, database: "mysql" },
   { name: "mysql-unfenced", nodes: 3, fenced: false, database: "mysql" },
+  { name: "sites-postgresql", nodes: 5, fenced: false, sites: "postgresql" },
+  { name: "sites-mariadb", nodes: 5, fenced: false, sites: "mariadb" },
 ];
 
 /** The top-level lines of the definition beside nodes, devices and resources. */

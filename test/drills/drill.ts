@@ -10,6 +10,7 @@ import { EditedCluster } from "./safety/edited-cluster.ts";
 import { OperatedCluster } from "./safety/operated-cluster.ts";
 import { SafetyCluster } from "./safety/safety-cluster.ts";
 import { ServiceCluster } from "./service-cluster.ts";
+import { SiteCluster } from "./sites/site-cluster.ts";
 
 /**
  * Without fencing nothing can make a node let go at the moment at which the others know that it is
@@ -116,6 +117,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
 }
 
 function clusterOf(kind: DrillKind, seed: number): DrilledCluster {
+  if (kind.sites !== undefined) return new SiteCluster(kind);
   if (kind.edits) return new EditedCluster(kind, seed);
   if (kind.operator) return new OperatedCluster(kind, seed);
   if (kind.database !== undefined) return new DatabaseCluster(kind);

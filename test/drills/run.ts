@@ -20,6 +20,7 @@ overlapping faults of networks, processes, power, disks and fence devices per ro
 have two writers or lose an acknowledged change. Kinds named postgresql-*, redis-*, mariadb-* and
 mysql-* run the shipped examples, with a DBA's work and two faults per round. They must keep every
 confirmed write and restore every copy. mysql-* needs the directory of mysqld in MYSQL_BIN.
+In kinds named sites-*, a round is the loss and return of a site, a link or a node; they need BIND.
 In kinds named operator-*, a round is an outage in which an operator follows the advice of status.
 In kinds named edits-*, a round is a random edit of the definition.
 --rounds N   so many rounds in all (30)
@@ -29,7 +30,7 @@ In kinds named edits-*, a round is a random edit of the definition.
 --released   all nodes of safety-*, operator-* and edits-* run the previous release
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind, or of a family: safety, operator, edits, or a database
+--kind NAME  only clusters of that kind, or of a family: safety, operator, edits, sites, or a database
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 kinds: ${DRILL_KINDS.map((kind) => kind.name).join(" ")}
@@ -81,6 +82,7 @@ async function main(): Promise<number> {
 function selectedKinds(): DrillKind[] {
   const familyOf = (kind: DrillKind): string | undefined =>
     kind.database ??
+    (kind.sites && "sites") ??
     (kind.safety && "safety") ??
     (kind.operator && "operator") ??
     (kind.edits && "edits");

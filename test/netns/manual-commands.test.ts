@@ -75,6 +75,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI))(
 describe.skipIf(lacks(NAMESPACES)).each([
   ["resources", ["resources", "maintenance", "recovery", "upgrades"]],
   ["constraints", ["constraints"]],
+  ["sites", ["sites"]],
 ])("the example cluster of the page %s", { timeout: 120_000 }, (example, pages) => {
   let lab: Lab;
 
@@ -82,7 +83,7 @@ describe.skipIf(lacks(NAMESPACES)).each([
     // Lab nodes have no systemd.
     const text = fenced(readPage(example), "yaml")[0]!.replace(/systemd:\w+/g, "dummy");
     lab = new Lab({
-      nodes: ["node1", "node2", "node3"],
+      nodes: ["node1", "node2", "node3", ...(text.includes("node5") ? ["node4", "node5"] : [])],
       definition: `${text}messaging: { key-file: KEYFILE, advert-interval: 500ms }\n`,
     });
     for (const node of lab.nodes) node.start();

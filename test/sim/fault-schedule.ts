@@ -6,9 +6,10 @@ import { FAIR_WEATHER } from "./faulty-network.ts";
 import { HOST_FAULTS } from "./host-faults.ts";
 import { NETWORK_FAULTS } from "./network-faults.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
+import { SITE_FAULTS } from "./site-faults.ts";
 
 /** All kinds of faults, by the name that a profile uses. */
-const FAULTS = { ...NETWORK_FAULTS, ...HOST_FAULTS, ...DEVICE_FAULTS } as const;
+const FAULTS = { ...NETWORK_FAULTS, ...HOST_FAULTS, ...DEVICE_FAULTS, ...SITE_FAULTS } as const;
 
 export type FaultKind = keyof typeof FAULTS;
 

@@ -1,4 +1,5 @@
 import type { Profile } from "./cluster-simulation.ts";
+import { NODE_SITES } from "./site-faults.ts";
 
 const CRASHES = ["power-off", "power-cycle", "daemon-crash", "daemon-restart"] as const;
 const DEVICES = ["mains-lost", "device-trouble", "devices-trouble", "devices-unreachable"] as const;
@@ -8,6 +9,7 @@ const TIE_BREAKERS = [
   "tie-breaker-forgets",
 ] as const;
 const LEAVES = ["leave", "leave-both", "rolling-restart"] as const;
+const SITE_LOSSES = ["site-dark", "site-isolated", "site-link-cut"] as const;
 const CUTS = ["partition", "isolate", "one-way", "pair-cut", "link-cut", "cable-out"] as const;
 const HARDSHIPS = [
   "pause",
@@ -280,6 +282,30 @@ export const PROFILES: readonly TestedProfile[] = [
     operator: { pauseMs: 1_500, changesServices: true, maintains: true },
     overlapMaxMs: 0,
     faultyMs: 30_000,
+    recoveryMaxMs: 120_000,
+  },
+  {
+    name: "sites",
+    seeds: 15,
+    nodes: [5, 5],
+    kinds: [...SITE_LOSSES, "power-off"],
+    fencing: false,
+    intervalMs: 200,
+    isPatient: true,
+    shape: { nodeExtra: NODE_SITES },
+    overlapMaxMs: 0,
+    faultyMs: 60_000,
+    recoveryMaxMs: 60_000,
+  },
+  {
+    name: "sites-fenced",
+    seeds: 15,
+    nodes: [5, 5],
+    kinds: [...SITE_LOSSES, ...CRASHES, "bad-weather", "resource-dies"],
+    fencing: true,
+    shape: { nodeExtra: NODE_SITES },
+    overlapMaxMs: 0,
+    faultyMs: 40_000,
     recoveryMaxMs: 120_000,
   },
   {

@@ -6,22 +6,21 @@ import type { WallTime } from "../../core/units.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
-import type { NodeLoss } from "../../model/reports/node-loss.ts";
-import { nodeLossWords } from "../../model/text/loss-words.ts";
+import type { LossForecast } from "../../model/reports/node-loss.ts";
+import { fatalLossOption, nodeLossWords } from "../../model/text/loss-words.ts";
 import { listed } from "../../model/text/obstacles.ts";
 
 /** Limits the primitives times the nodes squared to a few seconds of planning. */
 const SIZE_MAX = 5_000;
 
-export interface DefinedLosses {
-  readonly nodeLosses: readonly NodeLoss[];
+export interface DefinedLosses extends LossForecast {
   /** The verdict as in `status`. */
   readonly line: string;
-  /** Present if the loss of some node would not be survived. */
+  /** Present if the loss of some node or site would not be survived. */
   readonly gap?: Diagnostic;
 }
 
-/** Forecasts the loss of each node from the definition alone; undefined if the question does not apply. */
+/** Forecasts the loss of each node and site from the definition alone; undefined if the question does not apply. */
 export function definedLosses(
   definition: Definition | undefined,
   file: string,
@@ -31,20 +30,20 @@ export function definedLosses(
   const ids = definition.policy.resources.flatMap(primitivesIn).map(({ id }) => id);
   if (ids.length * definition.nodes.length ** 2 > SIZE_MAX) return undefined;
   const world = definedWorld(definition, now, Intl.DateTimeFormat().resolvedOptions().timeZone);
-  const nodeLosses = completeForecast(forecastLosses(world), now);
-  if (nodeLosses === undefined) return undefined;
+  const forecast = completeForecast(forecastLosses(world), now);
+  if (forecast === undefined) return undefined;
+  const losses = [...forecast.nodeLosses, ...(forecast.siteLosses ?? [])];
   const served = servedAfter(world.plan);
   const idle = ids.filter((id) => !served.has(id));
   const rest =
     idle.length === 0
       ? ""
       : `; not judged, because the definition alone does not start it: ${listed(idle)}`;
-  const line = `${nodeLossWords(nodeLosses)}${rest}`;
-  const fatal = nodeLosses.find(({ survives }) => !survives);
-  if (fatal === undefined) return { nodeLosses, line };
-  const hint = `see what would happen: paceline simulate ${file} --node-fail ${fatal.node}`;
+  const line = `${nodeLossWords(losses)}${rest}`;
+  if (losses.every(({ survives }) => survives)) return { ...forecast, line };
+  const hint = `see what would happen: paceline simulate ${file} ${fatalLossOption(losses)}`;
   return {
-    nodeLosses,
+    ...forecast,
     line,
     gap: { severity: "warning", code: "FAILOVER_GAP", message: line, hint },
   };

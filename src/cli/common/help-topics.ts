@@ -41,6 +41,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "networks",
     "quorum",
     "outages",
+    "sites",
     "fencing",
     "fence-agents",
     "interruptions",

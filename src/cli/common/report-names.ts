@@ -1,5 +1,6 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import { type Feature, missingFeature } from "../../model/cluster/feature.ts";
+import { type SitedNode, sitesOf } from "../../model/definition/node-sites.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "./cli-error.ts";
 
@@ -36,6 +37,16 @@ export function knownNode(report: StatusReport, name: string | undefined): strin
   if (known.includes(name)) return name;
   const hint = rowsOf(report, name).length > 0 ? `${name} is a resource` : didYouMean(name, known);
   throw new CliError("UNKNOWN_NODE", `there is no node ${name}`, hint);
+}
+
+export function knownSite(nodes: readonly SitedNode[], name: string): string {
+  const sites = sitesOf(nodes);
+  if (sites.includes(name)) return name;
+  const hint =
+    sites.length === 0
+      ? "no node has a site; see: paceline help sites"
+      : didYouMean(name, sites, `the sites are ${sites.join(", ")}`);
+  throw new CliError("UNKNOWN_SITE", `there is no site ${name}`, hint);
 }
 
 /** All names that a resource command takes, collectives included. */

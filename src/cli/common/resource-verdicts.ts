@@ -1,5 +1,6 @@
 import { blockedText } from "../../health/resource-problems.ts";
 import { stoppedText } from "../../health/stopped-problems.ts";
+import { nodesAt } from "../../model/definition/node-sites.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "./cli-error.ts";
 import { andVerifyHealthy, verifyHealthy } from "./health-verdict.ts";
@@ -83,4 +84,11 @@ export function verifyNodeEmpty(node: string): Verify {
       first?.blocked?.command ?? `paceline explain ${first?.resource ?? ""}`,
     );
   };
+}
+
+export function verifySiteEmpty(site: string): Verify {
+  return (report) =>
+    nodesAt(report.nodes, site)
+      .map((node) => verifyNodeEmpty(node)(report))
+      .find((verdict) => verdict instanceof CliError) ?? `nothing runs at site ${site}`;
 }

@@ -26,6 +26,7 @@ export async function checkConfig(
   const found = checkFailovers(checkWithBoot(checked), context.now());
   const {
     nodeLosses,
+    siteLosses,
     line: survival,
     gap,
   } = definedLosses(found.definition, file ?? found.file, context.now()) ?? {};
@@ -42,6 +43,7 @@ export async function checkConfig(
     const more = {
       drills,
       nodeLosses,
+      siteLosses,
       ...(notes.length > 0 && { notes }),
       diagnostics: source.diagnostics,
       failovers: Object.fromEntries(failovers),

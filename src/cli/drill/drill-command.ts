@@ -32,7 +32,7 @@ const FIRST_ANSWER_MS = 3_000;
 
 const PATIENCE_MS = 60_000;
 
-/** `paceline drill RESOURCE|NODE`: causes a failover, measures it, and restores the placement. */
+/** `paceline drill RESOURCE|NODE|SITE`: causes a failover, measures it, and restores the placement. */
 export async function drillCommand(
   context: CliContext,
   name: string,
@@ -94,6 +94,11 @@ async function prepare(
 ): Promise<Prepared> {
   const report = await client.request({ method: "status" });
   const drill = drillOf(report, name);
+  if (hard && drill.site !== undefined)
+    throw usageError(
+      "--hard cuts off one node, not a site",
+      `paceline simulate --site-fail ${drill.site}`,
+    );
   requireFeature(report, report.dc ?? "", hard ? "drill" : "what-if");
   if (!hard) {
     const override = overrideFor(context, drill.spec, {});
@@ -123,7 +128,7 @@ function demotedBy({ resources }: StatusReport, changes: readonly SummaryRow[]):
 
 async function isAgreed(
   context: CliContext,
-  { name, node }: Drill,
+  { name, node, site }: Drill,
   changes: readonly SummaryRow[],
   warning: string | undefined,
   yes: boolean,
@@ -132,15 +137,15 @@ async function isAgreed(
   say("the drill makes these moves, and then reverses them:\n");
   for (const line of changesView(changes, context.paint)) say(`${line}\n`);
   if (warning !== undefined) say(`${warning}\n`);
-  const what = name === node ? `Every resource on ${node}` : name;
+  const what = name === node || site !== undefined ? `Every resource on ${node}` : name;
   const question = `${what} will be briefly unavailable twice. Continue?`;
 
   return await confirmOrThrow(context, question, yes);
 }
 
-function show(context: CliContext, { name, node }: Drill, { away, back }: DrillLegs): void {
+function show(context: CliContext, { name, node, site }: Drill, { away, back }: DrillLegs): void {
   if (context.json) {
-    printJson(context, { name, node, away, back });
+    printJson(context, { name, node, site, away, back });
     return;
   }
   const lines = [

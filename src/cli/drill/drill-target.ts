@@ -1,11 +1,12 @@
 import { findProblems } from "../../health/problems.ts";
+import { nodesAt, sitesOf, siteTarget } from "../../model/definition/node-sites.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "../common/cli-error.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import type { OverrideSpec, Verify } from "../common/override-change.ts";
 import { activeNodes, knownRows, rowsOf } from "../common/report-names.ts";
-import { verifyNodeEmpty, verifyOffNode } from "../common/resource-verdicts.ts";
+import { verifyNodeEmpty, verifyOffNode, verifySiteEmpty } from "../common/resource-verdicts.ts";
 
 /** A resource's placement before the drill, which is restored afterwards. */
 export interface Placed {
@@ -15,10 +16,11 @@ export interface Placed {
 }
 
 export interface Drill {
-  /** The node or top-level resource being drilled. */
+  /** The node, site or top-level resource being drilled. */
   readonly name: string;
-  /** The node that the resources move away from. */
+  /** The node that the resources move away from; for a site, its nodes joined by " and ". */
   readonly node: string;
+  readonly site?: string;
   /** The override that causes the move. */
   readonly spec: OverrideSpec;
   readonly placed: readonly Placed[];
@@ -27,11 +29,14 @@ export interface Drill {
   readonly verify: Verify;
 }
 
-/** Plans the drill of a resource or node. Throws if the cluster is unhealthy or busy. */
+/** Plans the drill of a node, a resource or a site, in this order of precedence. Throws if the cluster is unhealthy or busy. */
 export function drillOf(report: StatusReport, name: string): Drill {
   const isNode = report.nodes.some((each) => each.name === name);
-  const rows = isNode ? [] : knownRows(report, name);
+  const isSite =
+    !isNode && rowsOf(report, name).length === 0 && sitesOf(report.nodes).includes(name);
+  const rows = isNode || isSite ? [] : knownRows(report, name);
   refuseTrouble(report);
+  if (isSite) return drillOfSite(report, name);
   return isNode ? drillOfNode(report, name) : drillOfResource(report, name, rows);
 }
 
@@ -54,18 +59,38 @@ function drillOfNode(report: StatusReport, node: string): Drill {
   if (rows.length === 0) {
     throw new CliError("NOT_ACTIVE", `nothing runs on ${node}: there is nothing to drill`);
   }
-  const verify: Verify = (after) => {
-    const verdict = verifyNodeEmpty(node)(after);
-    return typeof verdict === "string" ? verifyHealthy(verdict)(after) : verdict;
-  };
-  const spec = { kind: "standby", target: node } as const;
+  return { name: node, node, ...standbyDrill(report, node, verifyNodeEmpty(node)) };
+}
+
+function drillOfSite(report: StatusReport, site: string): Drill {
+  // The drill would end an operator's standby, and that of a node would hide a gap.
+  const absent = report.nodes.find((each) => each.site === site && each.state !== "online");
+  if (absent !== undefined) {
+    const message = `cannot start a drill of site ${site} while ${absent.name} is ${absent.state}`;
+    throw new CliError("NOT_ONLINE", message, "paceline status");
+  }
+  const nodes = nodesAt(report.nodes, site);
+  if (
+    !report.resources.some((row) => row.managed && row.nodes.some((each) => nodes.includes(each)))
+  )
+    throw new CliError("NOT_ACTIVE", `nothing runs at site ${site}: there is nothing to drill`);
+  const standby = standbyDrill(report, siteTarget(site), verifySiteEmpty(site));
+  return { name: site, site, node: nodes.join(" and "), ...standby };
+}
+
+function standbyDrill(
+  report: StatusReport,
+  target: string,
+  verifyEmpty: Verify,
+): Omit<Drill, "name" | "node"> {
   return {
-    name: node,
-    node,
-    spec,
+    spec: { kind: "standby", target },
     placed: placedIn(report),
     following: followingIn(report),
-    verify,
+    verify(after) {
+      const verdict = verifyEmpty(after);
+      return typeof verdict === "string" ? verifyHealthy(verdict)(after) : verdict;
+    },
   };
 }
 

@@ -7,7 +7,7 @@ import type { DrillOptions } from "./drill-command.ts";
 export function addDrillCommand(program: Command, maker: CommandMaker): void {
   maker.add<DrillOptions>(
     program,
-    "drill <resource|node>",
+    "drill <resource|node|site>",
     "fail over on purpose: check that others can take over, move, measure the outage, and move back",
     async (context, [name = ""], options) =>
       (await import("./drill-command.ts")).drillCommand(context, name, options),

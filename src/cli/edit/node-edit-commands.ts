@@ -16,6 +16,7 @@ import { readPairs } from "./resource-words.ts";
 
 export interface AddNodeOptions extends ApplyOptions {
   readonly witness?: boolean;
+  readonly site?: string;
   readonly output?: string;
 }
 
@@ -28,7 +29,7 @@ export async function addNodeCommand(
   const [name = "", ...given] = [...first.split("="), ...rest];
   const addresses = given.flatMap((each) => each.replace(/^addr=/, "").split(","));
   return await editDefinition(context, options, `node add ${name}`, (draft) => {
-    addNode(draft, name, addresses, options.witness === true ? "witness" : "full");
+    addNode(draft, name, addresses, options.witness === true ? "witness" : "full", options.site);
     const { cluster, messaging } = draft.original;
     const joinFile = options.output ?? join(dirname(messaging.keyFile), `${name}.join`);
     if (options.output !== undefined && existsSync(joinFile)) {

@@ -3,7 +3,8 @@ import { engineOf, NODE_LISTS, paramName } from "../../config/resources/database
 import { CLUSTER_OPTIONS } from "../../config/values/cluster-options.ts";
 import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { CliError } from "../common/cli-error.ts";
+import { nodesAt, siteOf, sitesOf } from "../../model/definition/node-sites.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
 import {
   type DefinitionDraft,
   listOf,
@@ -20,22 +21,31 @@ export function addNode(
   name: string,
   addresses: string[],
   role: "full" | "witness",
+  site?: string,
 ): void {
   const nodes = mapOf(values["nodes"]);
   const known = nodes[name];
   if (known !== undefined) {
     const entry = longForm(known);
-    if (addresses.length === 0) return;
-    if (isSame(listOf(entry["addresses"]), addresses) && (entry["role"] ?? "full") === role) return;
+    const isSameNode =
+      isSame(listOf(entry["addresses"]), addresses) && (entry["role"] ?? "full") === role;
+    if ((addresses.length === 0 || isSameNode) && (site ?? entry["site"]) === entry["site"]) return;
     throw new CliError(
       "ALREADY_EXISTS",
       `node ${name} already exists, with other settings`,
       "see: paceline config show",
     );
   }
+  const sites = sitesOf(original.nodes);
+  if (site === undefined && sites.length > 0)
+    throw usageError(
+      `node ${name} needs a site`,
+      `add --site NAME; the sites are ${sites.join(", ")}`,
+    );
   nodes[name] = {
     addresses: addresses.length > 0 ? addresses : [name],
     ...(role === "witness" && { role }),
+    ...(site !== undefined && { site }),
   };
   if (original.quorum.twoNode) delete mapOf(values["quorum"])["two-node"];
   adjustExpectedVotes(values, 1);
@@ -46,8 +56,10 @@ export function removeNode(draft: DefinitionDraft, name: string): void {
   const { values, original } = draft;
   const isNode = (item: Plain | undefined) => item === name;
   delete nodesWith(values, name)[name];
+  const site = siteOf(original.nodes, name);
+  const isLastOfSite = site !== undefined && nodesAt(original.nodes, site).length === 1;
   for (const [id, each] of Object.entries(mapOf(values["resources"]))) {
-    removeItems(mapOf(each), "prefer", isNode);
+    removeItems(mapOf(each), "prefer", (item) => isNode(item) || (isLastOfSite && item === site));
     removeDataNode(id, mapOf(each), name);
   }
   removeConstraints(values, "location", (each) => isNode(each["node"]));

@@ -150,6 +150,7 @@ function addMembershipEdits(add: Add): void {
     async (...call) => (await load()).addNodeCommand(...call),
     [
       ["--witness", "the node votes, but runs no resources"],
+      ["--site <site>", "the node's site; required if the other nodes have one"],
       ["-o, --output <file>", "the join file (default: /etc/paceline/NAME.join)"],
     ],
   );

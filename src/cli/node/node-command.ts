@@ -1,4 +1,5 @@
 import type { OverrideKind } from "../../model/cluster/cib.ts";
+import { siteOf, targetedSite } from "../../model/definition/node-sites.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import {
   authorOf,
@@ -109,9 +110,21 @@ async function removeForNode(
     const wanted = name ?? report.node;
     // An override remains after its node is removed from the definition.
     const found = report.overrides.filter((each) => each.kind === kind && each.target === wanted);
+    const site = kind === "standby" ? siteInStandby(report, wanted) : undefined;
+    if (site !== undefined) {
+      const message = `${wanted} is in standby with its site ${site}`;
+      if (found.length === 0)
+        throw new CliError("SITE_IN_STANDBY", message, `paceline site online ${site}`);
+      context.err(`${message}; to end that too: paceline site online ${site}\n`);
+    }
     if (found.length > 0) return await removeOverrides(context, client, found, options);
     return nothingToDo(context, notSet(report, knownNode(report, name), kind));
   });
+}
+
+function siteInStandby({ nodes, overrides }: StatusReport, node: string): string | undefined {
+  const site = siteOf(nodes, node);
+  return overrides.some(({ target }) => targetedSite(target) === site) ? site : undefined;
 }
 
 function notSet(report: StatusReport, node: string, kind: OverrideKind): string {

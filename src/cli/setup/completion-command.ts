@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { sitesOf } from "../../model/definition/node-sites.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
@@ -21,6 +22,7 @@ export function completionCommand(
 
 function namesOf(report: StatusReport, kind: string): readonly string[] {
   if (kind === "nodes") return report.nodes.map((node) => node.name);
+  if (kind === "sites") return sitesOf(report.nodes);
   if (kind !== "servers") return resourceNames(report);
   const servers = (report.services ?? []).flatMap((each) => each.servers);
   return [...new Set(servers.map(({ name }) => name))];

@@ -3,10 +3,13 @@ import type { Command, Option } from "commander";
 import { helpTopics } from "../common/help-topics.ts";
 
 /** The source of completions for each argument name. */
-const SOURCES: Readonly<Record<string, "nodes" | "resources" | "servers" | "files" | "classes">> = {
+const SOURCES: Readonly<
+  Record<string, "nodes" | "sites" | "resources" | "servers" | "files" | "classes">
+> = {
   node: "nodes",
+  site: "sites",
   resource: "resources",
-  "resource|node": "resources",
+  "resource|node|site": "resources",
   server: "servers",
   file: "files",
   "name=file": "files",

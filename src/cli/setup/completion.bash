@@ -32,7 +32,7 @@ _paceline() {
     source=${source%...}
   fi
   case "$source" in
-    nodes | resources | servers) words+=" $(paceline complete-names "$source" 2>/dev/null)" ;;
+    nodes | sites | resources | servers) words+=" $(paceline complete-names "$source" 2>/dev/null)" ;;
     files)
       # With this option, readline quotes names and appends a slash to directories.
       compopt -o filenames -o default 2>/dev/null

@@ -16,6 +16,7 @@ export const SIMULATED: readonly OptionSpec[] = [
     "assume that this node is lost (can be repeated, like the other options below)",
     collect,
   ],
+  ["--site-fail <site>", "assume that this site is lost, with its fence devices", collect],
   ["--node-up <node>", "assume that this node comes up", collect],
   ["--standby <node>", "assume that this node goes into standby", collect],
   [

@@ -1,6 +1,7 @@
 import { definedWorld } from "../../controller/forecast/defined-world.ts";
 import { completeForecast } from "../../controller/forecast/forecast-runner.ts";
 import { simulateLoss } from "../../controller/forecast/loss-forecast.ts";
+import type { SitedNode } from "../../model/definition/node-sites.ts";
 import type { ShownSimulation } from "../../model/reports/node-loss.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { simulate } from "../../policy/outcome/simulation.ts";
@@ -9,7 +10,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { readDefinition } from "../common/definition-source.ts";
-import { requireFeature } from "../common/report-names.ts";
+import { knownSite, requireFeature } from "../common/report-names.ts";
 import { knownNames } from "./known-names.ts";
 import { simulateCib } from "./simulate-cib.ts";
 import { LOCAL, readTime } from "./simulate-input.ts";
@@ -21,10 +22,14 @@ export interface SourceOptions extends WhatIfOptions {
   readonly cib?: string;
   readonly file?: string;
   readonly at?: string;
+  readonly siteFail?: readonly string[];
 }
 
 export function isSimulated(options: SourceOptions): boolean {
-  return (options.cib ?? options.file ?? options.at) !== undefined || givenWhatIfs(options);
+  return (
+    (options.cib ?? options.file ?? options.at ?? options.siteFail) !== undefined ||
+    givenWhatIfs(options)
+  );
 }
 
 /** Simulates a Pacemaker CIB, a definition or the running cluster. */
@@ -37,6 +42,8 @@ export async function simulateSource(
   if (cib !== undefined && file !== undefined) {
     throw usageError("two clusters were given", "name either a definition or --cib FILE");
   }
+  if (cib !== undefined && options.siteFail !== undefined)
+    throw usageError("a CIB has no sites", "name its nodes with --node-fail");
   if (cib !== undefined) return simulateCib(context, { ...options, cib }, explain);
   return file === undefined
     ? await simulateLive(context, options)
@@ -45,15 +52,15 @@ export async function simulateSource(
 
 async function simulateLive(
   context: CliContext,
-  { nodeFail = [], ...others }: SourceOptions,
+  { nodeFail = [], siteFail = [], ...others }: SourceOptions,
 ): Promise<ShownSimulation> {
   if (isSimulated(others)) {
     throw usageError(
-      "only --node-fail applies to the running cluster",
+      "only --node-fail and --site-fail apply to the running cluster",
       "use the other what-if flags with --file FILE or --cib FILE",
     );
   }
-  if (nodeFail.length === 0) {
+  if (nodeFail.length + siteFail.length === 0) {
     throw usageError(
       "no cluster was given",
       "paceline simulate --node-fail NODE asks the running one; or name a cluster.yaml, or --cib FILE",
@@ -62,7 +69,8 @@ async function simulateLive(
   return await withClient(context, async (client) => {
     const status = await client.request({ method: "status" });
     requireFeature(status, status.dc ?? "", "simulate");
-    return await client.request({ method: "simulate", lost: [...new Set(nodeFail)] });
+    const sites = knownSites(status.nodes, siteFail);
+    return await client.request({ method: "simulate", lost: [...new Set(nodeFail)], ...sites });
   });
 }
 
@@ -90,9 +98,19 @@ async function simulateFile(
     seconds,
   );
   const lost = [...new Set(options.nodeFail)];
-  if (lost.length === 0) return simulate(plan, world.policy, status, now, true);
+  const sites = knownSites(source.definition.nodes, options.siteFail);
+  if (lost.length === 0 && sites === undefined)
+    return simulate(plan, world.policy, status, now, true);
   if (options.quorum !== undefined) {
     throw usageError("the definition decides whether quorum survives a node", "omit --quorum");
   }
-  return completeForecast(simulateLoss({ ...world, status }, lost), now);
+  return completeForecast(simulateLoss({ ...world, status }, { lost, ...sites }), now);
+}
+
+function knownSites(
+  nodes: readonly SitedNode[],
+  names: readonly string[] = [],
+): { sites: string[] } | undefined {
+  const sites = [...new Set(names)].map((name) => knownSite(nodes, name));
+  return sites.length === 0 ? undefined : { sites };
 }

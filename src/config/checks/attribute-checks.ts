@@ -1,5 +1,6 @@
 import { closest } from "../../core/suggestion.ts";
 import type { CheckSettings } from "../../model/definition/definition.ts";
+import { SITE_ATTRIBUTE } from "../../model/definition/node-sites.ts";
 import type { Constraint } from "../../model/definition/policy-definition.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { LoadContext } from "../values/load-context.ts";
@@ -27,6 +28,7 @@ export function checkAttributes(
 ): void {
   const known = new Set([
     ...BUILT_IN,
+    ...(nodes.some(({ policy }) => policy.site !== undefined) ? [SITE_ATTRIBUTE] : []),
     ...nodes.flatMap(({ policy }) => policy.attributes.flatMap(({ values }) => [...values.keys()])),
     ...checks.map(({ attribute }) => attribute),
     ...context.agentUses.flatMap(({ agent, params }) => {

@@ -13,6 +13,11 @@ export function checkDatabase(
   const names = dataNodes(context, source, nodes);
   if (source.primitive.agent?.type === "redis") return;
   checkTls(context, source);
+  const confirmAt = source.params.get("confirm_at");
+  if (confirmAt !== undefined && nodes.every(({ policy }) => policy.site === undefined)) {
+    const message = `confirm-at of ${source.id} has no effect, because no node has a site`;
+    context.report.error("NO_SITE", confirmAt.span, message, "give each node a site, or remove it");
+  }
   if (names === undefined) return;
   const promotable = nodesExcept(context, source, "never_promote", names);
   const confirming = nodesExcept(context, source, "never_confirm", names);

@@ -1,4 +1,5 @@
 import type { MessagingSettings } from "../../model/definition/definition.ts";
+import { nodesAt, sitesOf } from "../../model/definition/node-sites.ts";
 import { canonicalIp, isLoopback } from "../../model/network/ip-literal.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { LoadContext } from "../values/load-context.ts";
@@ -9,6 +10,7 @@ export function checkNodes(context: LoadContext, nodes: readonly NodeSource[], s
   checkDuplicateAddresses(context, nodes);
   checkLinks(context, nodes);
   checkLoopback(context, nodes);
+  checkSites(context, nodes);
   const members = nodes.flatMap((node) => node.settings ?? []);
   if (members.length === 0) return;
   if (members.every((node) => node.votes === 0)) {
@@ -20,6 +22,31 @@ export function checkNodes(context: LoadContext, nodes: readonly NodeSource[], s
     const hint = "remove role: witness from the nodes that should run resources";
     context.report.error("ONLY_WITNESSES", span, message, hint);
   }
+}
+
+/** `prefer` and `drill` take the name of a node or a site, so one name must not mean two things. */
+function checkSites(context: LoadContext, nodes: readonly NodeSource[]): void {
+  const placed = nodes.map(({ policy }) => policy);
+  const sites = sitesOf(placed);
+  for (const { name, span, policy } of sites.length === 0 ? [] : nodes) {
+    const twin = sites.find((each) => each !== policy.site && isSameWord(each, policy.site));
+    if (policy.site === undefined) {
+      const hint = `add site: NAME; the other nodes are at ${sites.join(", ")}`;
+      context.report.error("NO_SITE", span, `node ${name} has no site, but others have`, hint);
+    } else if (sites.includes(name) && nodesAt(placed, name).join() !== name) {
+      const message = `there is a node ${name} and a site of the same name`;
+      context.report.error("DUPLICATE_ID", span, message, "give the site another name");
+    } else if (twin !== undefined && sites.indexOf(twin) < sites.indexOf(policy.site)) {
+      // Commits would count as protected by a replica in the same room.
+      const message = `the site ${policy.site} of ${name} differs from ${twin} only in spelling`;
+      context.report.error("DUPLICATE_ID", span, message, `write site: ${twin}, or another name`);
+    }
+  }
+}
+
+function isSameWord(a: string, b = ""): boolean {
+  const [first, second] = [a, b].map((each) => each.toLowerCase().replace(/[._-]/g, ""));
+  return first === second;
 }
 
 function checkDuplicateAddresses(context: LoadContext, nodes: readonly NodeSource[]): void {

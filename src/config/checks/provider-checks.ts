@@ -1,5 +1,6 @@
 import { didYouMean } from "../../core/suggestion.ts";
 import { isProviderAddress, PROVIDER_KINDS } from "../../model/definition/provider-address.ts";
+import { isLocalAddress, listedAddresses } from "../../model/definition/vip-addresses.ts";
 import { formatIp, parseIp, parseIpWithPrefix } from "../../model/network/ip-literal.ts";
 import { InheritedParams } from "../resources/inherited-params.ts";
 import type { PrimitiveSource, ResourceSource } from "../resources/resource-source.ts";
@@ -91,10 +92,17 @@ export function checkProviderAddresses(
   nodes: readonly NodeSource[],
 ): void {
   const params = new InheritedParams(resources, templates);
+  const moving = new Set(resources.flatMap((source) => localAddresses(source, params)));
   for (const source of resources) {
     if (source.kind === "primitive" && isProviderAddress(params.agentOf(source)))
-      checkParams(context, source, params, nodes);
+      checkParams(context, source, params, nodes, moving);
   }
+}
+
+function localAddresses(source: ResourceSource, params: InheritedParams): string[] {
+  if (source.kind !== "primitive" || !isLocalAddress(params.agentOf(source))) return [];
+  const words = params.valuesOf(source, "ip").flatMap(({ text }) => listedAddresses(text));
+  return words.flatMap((word) => parseIp(word.replace(/\/.*/, "")) ?? []).map((ip) => formatIp(ip));
 }
 
 function checkParams(
@@ -102,6 +110,7 @@ function checkParams(
   source: PrimitiveSource,
   params: InheritedParams,
   nodes: readonly NodeSource[],
+  moving: ReadonlySet<string>,
 ): void {
   const { id } = source;
   const written = params.valuesOf(source, "kind")[0]?.text;
@@ -125,7 +134,7 @@ function checkParams(
       context.report.mistake("MISSING_KEY", span, `${kind} needs ${name} (params of ${id})`, hint);
     }
     const values = words.flatMap((word) =>
-      name === "targets" ? readTargets(context, id, word, nodes) : word.text,
+      name === "targets" ? readTargets(context, id, word, nodes, moving) : word.text,
     );
     for (const text of values.filter((each) => !wanted.pattern.test(each))) {
       // The value may be a token that was written in place of its file.
@@ -141,12 +150,13 @@ function checkParams(
   }
 }
 
-/** Returns the targets of `NODE=TARGET …`. Two nodes with one target would both appear to hold the address. */
+/** Returns the targets of `NODE=TARGET …`. Only an address, which can move between nodes, may be the target of several. */
 function readTargets(
   { report }: LoadContext,
   id: string,
   { text, span }: Word,
   nodes: readonly NodeSource[],
+  moving: ReadonlySet<string>,
 ): string[] {
   const names = nodes.map(({ name }) => name);
   const targets = new Map<string, string>();
@@ -163,10 +173,10 @@ function readTargets(
         `names ${quote(node)}, which is not a node`,
         didYouMean(node, names, names.join(", ")),
       );
-    if (targets.has(node) || [...targets.values()].includes(target))
+    if (targets.has(node) || (!moving.has(target) && [...targets.values()].includes(target)))
       return refuse(
         `repeats ${quote(targets.has(node) ? node : target)}`,
-        "give each node one target of its own",
+        "give each node one target of its own; only the address of a vip may be shared",
       );
     targets.set(node, target);
   }

@@ -6,6 +6,7 @@ import { quote } from "../values/value-readers.ts";
 /** Everything that a name may refer to. */
 export interface DeclaredNames {
   readonly nodes: readonly string[];
+  readonly sites: readonly string[];
   readonly resources: readonly string[];
   readonly templates: readonly string[];
   readonly tags: readonly string[];
@@ -16,6 +17,8 @@ export interface DeclaredNames {
 
 const NOUNS: Readonly<Record<Reference["kind"], string>> = {
   node: "node",
+  site: "site",
+  place: "node or site",
   resource: "resource",
   template: "template",
   device: "fencing device",
@@ -27,6 +30,8 @@ const NOUNS: Readonly<Record<Reference["kind"], string>> = {
 /** Hints that say where to declare each kind of name. */
 const DECLARE: Readonly<Record<Exclude<Reference["kind"], "promotable">, string>> = {
   node: "nodes are declared under nodes",
+  site: "give the nodes a site: node1: { addresses: [10.0.0.1], site: NAME }",
+  place: "nodes are declared under nodes",
   resource: "declare it under resources",
   template: "declare it under templates",
   device: "declare it under fencing: devices",
@@ -38,6 +43,8 @@ const DECLARE: Readonly<Record<Exclude<Reference["kind"], "promotable">, string>
 export function checkReferences(context: LoadContext, declared: DeclaredNames): void {
   const known: Readonly<Record<Reference["kind"], readonly string[]>> = {
     node: declared.nodes,
+    site: declared.sites,
+    place: [...declared.nodes, ...declared.sites],
     // As in Pacemaker, a constraint may name a template or a tag in place of its resources.
     resource: [...declared.resources, ...declared.templates, ...declared.tags],
     template: declared.templates,
@@ -50,7 +57,8 @@ export function checkReferences(context: LoadContext, declared: DeclaredNames): 
   for (const reference of context.references) {
     if (sets.get(reference.kind)!.has(reference.name)) continue;
     if (context.report.isFull) return;
-    const message = `${reference.by} names ${quote(reference.name)}, which is not a ${NOUNS[reference.kind]}`;
+    const isNode = reference.kind === "place" && declared.sites.length === 0;
+    const message = `${reference.by} names ${quote(reference.name)}, which is not a ${NOUNS[isNode ? "node" : reference.kind]}`;
     const names = sets.get(reference.kind)!;
     const hint =
       reference.hint ??

@@ -51,7 +51,7 @@ export function checkResources(
       context.report.error("MISSING_KEY", source.span, message, hint);
     }
     if (agent?.provider === "paceline" && agent.type === "vip" && template === undefined) {
-      checkVip(context, source, owners);
+      checkVip(context, source, owners, nodes[0]?.policy.site !== undefined);
       checkRoutes(context, source);
     }
   }
@@ -86,6 +86,7 @@ function checkVip(
   context: LoadContext,
   source: PrimitiveSource,
   owners: Map<string, string>,
+  hasSites: boolean,
 ): void {
   const word = source.params.get("ip");
   if (word === undefined) {
@@ -94,9 +95,16 @@ function checkVip(
     context.report.error("MISSING_KEY", source.span, message, hint);
     return;
   }
-  const texts = listedAddresses(word.text);
-  for (const text of texts.length === 0 ? [word.text] : texts) {
-    checkAddress(context, source, { text, span: word.span }, owners);
+  const values = [word];
+  // Earlier releases check only the last set, and their definitions must still load.
+  for (let each = word.earlier; hasSites && each !== undefined; each = each.earlier)
+    values.push(each);
+  const seen = new Set<string>();
+  for (const { text: written, span } of values) {
+    const texts = listedAddresses(written);
+    for (const text of texts.length === 0 ? [written] : texts)
+      if (!seen.has(text)) checkAddress(context, source, { text, span }, owners);
+    for (const text of texts) seen.add(text);
   }
 }
 

@@ -27,6 +27,7 @@ const REPLICATED: Readonly<Record<string, ParameterContent>> = {
   parameters: TEXT,
   replication_tls: { type: "select", choices: ["prefer", "require", "verify-ca", "verify-full"] },
   replication_ca_file: TEXT,
+  confirm_at: { type: "select", choices: ["other-site", "same-site"] },
   never_confirm: TEXT,
   never_promote: TEXT,
   read_address: TEXT,

@@ -15,7 +15,7 @@ export interface DatabaseEngine {
 export const NODE_LISTS: readonly string[] = ["nodes", "never-confirm", "never-promote"];
 
 /** The suffixes of the resources that a short form can generate. */
-export const PART_SUFFIXES: readonly string[] = ["-server", "-ip", "-read-ip"];
+export const PART_SUFFIXES: readonly string[] = ["-server", "-ip", "-read-ip", "-provider"];
 
 const SQL_OPERATIONS: Record<string, Plain> = {
   monitor: monitors("60s"),
@@ -30,7 +30,7 @@ export const DATABASE_ENGINES: readonly DatabaseEngine[] = [
   {
     name: "postgresql",
     settings: [
-      ...["durability", "without-replica", "max-retained-wal"],
+      ...["durability", "without-replica", "confirm-at", "max-retained-wal"],
       ...["data-directory", "bin-directory", "config-file", "user", "nodes"],
       ...["parameters", "hba", "restore-command", "copy-command"],
       ...["replication-tls", "replication-ca-file"],
@@ -45,7 +45,7 @@ export const DATABASE_ENGINES: readonly DatabaseEngine[] = [
   {
     name: "mysql",
     settings: [
-      ...["durability", "without-replica"],
+      ...["durability", "without-replica", "confirm-at"],
       ...["data-directory", "bin-directory", "config-file", "user", "nodes"],
       ...["parameters", "copy-port", "replication-tls", "replication-ca-file"],
       ...["never-confirm", "never-promote", "read-address"],

@@ -1,4 +1,5 @@
 // biome-ignore-all lint/suspicious/noThenProperty: the key of an order constraint
+import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { quote, readItems, readMap } from "../values/value-readers.ts";
@@ -11,11 +12,17 @@ import {
   withEntries,
 } from "../yaml/tree-building.ts";
 import type { YamlEntry, YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
+import {
+  addressParams,
+  providerParams,
+  type WrittenNode,
+  writtenNodes,
+} from "./database-addresses-form.ts";
 import { type DatabaseEngine, engineOf, NODE_LISTS, paramName } from "./database-engines.ts";
 
 /*
- * Expands `NAME: { ENGINE: … }` into the promotable clone NAME, its primitive NAME-server, the addresses NAME-ip
- * and NAME-read-ip, and their constraints. Stored definitions are expanded whenever they are loaded, so a change
+ * Expands `NAME: { ENGINE: … }` into the promotable clone NAME, its primitive NAME-server, the addresses NAME-ip,
+ * NAME-read-ip and NAME-provider, and their constraints. Stored definitions are expanded whenever they are loaded, so a change
  * here changes running clusters.
  */
 
@@ -24,11 +31,15 @@ const CLONE_KEYS = ["description", "prefer", "requires", "failback", "notify"];
 const REPLICA_SCORE = "500000";
 const META = { promotable: "true", notify: "true", "failure-timeout": "60s" };
 
+/** A provider that fails is tried again, and does not move the primary. */
+const PROVIDER_META = { critical: "false", "failure-timeout": "10s" };
+
 interface Settings {
   /** The parameters of the server, and of each address. An address without any is left out. */
   readonly params: YamlEntry[];
   readonly address: YamlEntry[];
   readonly readAddress: YamlEntry[];
+  readonly provider?: YamlEntry | undefined;
   readonly nodes: readonly string[];
 }
 
@@ -42,20 +53,26 @@ export function expandDatabases(context: LoadContext, root: YamlMap): YamlMap {
   const section = entryOf(root, "resources");
   if (section?.value.kind !== "map") return root;
   const written = section.value;
-  const parts = written.entries.map((entry) => expand(context, entry, written));
+  const parts = written.entries.map((entry) => expand(context, entry, written, writtenNodes(root)));
   const value = { ...written, entries: parts.flatMap(({ resources }) => resources) };
   return parts
     .flatMap(({ constraints }) => constraints ?? [])
     .reduce(withConstraints, withEntries(root, [{ ...section, value }]));
 }
 
-function expand(context: LoadContext, entry: YamlEntry, all: YamlMap): Expansion {
+function expand(
+  context: LoadContext,
+  entry: YamlEntry,
+  all: YamlMap,
+  full: readonly WrittenNode[],
+): Expansion {
   const { key: id, keySpan: span, value } = entry;
   const engine = engineIn(value);
   if (value.kind !== "map" || engine === undefined) return { resources: [entry] };
   const fields = new MapFields(context, value, `resource ${id}`, span);
   const settings = readSettings(context, engine, fields.entry(engine.name)!, id);
-  const { params, address, readAddress, nodes } = settings;
+  const { params, address, readAddress, provider, nodes } = settings;
+  const data = full.filter(({ name }) => nodes.length === 0 || nodes.includes(name));
   const map = (plain: Record<string, Plain>, ...more: YamlEntry[]) =>
     withEntries(generatedMap(plain, span), more);
   const overridden = (key: string, defaults: Record<string, Plain>) => {
@@ -63,21 +80,49 @@ function expand(context: LoadContext, entry: YamlEntry, all: YamlMap): Expansion
     const given = own && readMap(context, own, `${key} of ${id}`, `${key}: { NAME: … }`);
     return generatedEntry(key, map(defaults, ...(given?.entries ?? [])), span);
   };
-  const primitive = (name: string, agent: string, given: YamlEntry[], ...more: YamlEntry[]) => {
-    const own = given.length === 0 ? [] : [generatedEntry("params", map({}, ...given), span)];
+  const primitive = (
+    name: string,
+    agent: string,
+    given: YamlValue | undefined,
+    ...more: YamlEntry[]
+  ) => {
+    const own = given === undefined ? [] : [generatedEntry("params", given, span)];
     return generatedEntry(`${id}-${name}`, map({ agent }, ...own, ...more), span);
   };
+  const vip = (name: string, given: YamlEntry[]) =>
+    given.length === 0
+      ? []
+      : [primitive(name, "vip", addressParams(context, given, { data, all: full }, id))];
+  const follower = (given: YamlEntry) =>
+    primitive(
+      "provider",
+      PROVIDER_ADDRESS,
+      providerParams(
+        context,
+        given,
+        address.find(({ key }) => key === "ip"),
+        data,
+        id,
+      ),
+      generatedEntry("meta", map(PROVIDER_META), span),
+    );
   const meta = nodes.length === 0 ? META : { ...META, "clone-max": String(nodes.length) };
   const common = CLONE_KEYS.flatMap((key) => fields.entry(key) ?? []);
   const clone = map({ clone: `${id}-server` }, overridden("meta", meta), ...common);
   const operations = overridden("operations", engine.operations);
   const parts = [
-    primitive("server", `ocf:paceline:${engine.name}`, params, operations),
-    ...(address.length === 0 ? [] : [primitive("ip", "vip", address)]),
-    ...(readAddress.length === 0 ? [] : [primitive("read-ip", "vip", readAddress)]),
+    primitive(
+      "server",
+      `ocf:paceline:${engine.name}`,
+      params.length === 0 ? undefined : map({}, ...params),
+      operations,
+    ),
+    ...vip("ip", address),
+    ...vip("read-ip", readAddress),
+    ...(provider === undefined ? [] : [follower(provider)]),
   ].filter(({ key }) => isFree(context, all, key, id));
   fields.finish((key) =>
-    [...engine.settings, "address", "nic"].includes(key)
+    [...engine.settings, "address", "nic", PROVIDER_ADDRESS].includes(key)
       ? `${engine.name}: { ${key}: … }`
       : undefined,
   );
@@ -85,11 +130,16 @@ function expand(context: LoadContext, entry: YamlEntry, all: YamlMap): Expansion
   return { resources: [{ ...entry, value: clone }, ...parts], constraints };
 }
 
-/** Returns the engines whose short forms the definition uses. */
+/** Returns the engines whose short forms the definition uses, and `provider-address` if one has that key. */
 export function shortFormsIn(root: YamlMap): string[] {
   const section = entryOf(root, "resources")?.value;
   const entries = section?.kind === "map" ? section.entries : [];
-  return [...new Set(entries.flatMap(({ value }) => engineIn(value)?.name ?? []))];
+  const names = entries.flatMap(({ value }) => {
+    const name = engineIn(value)?.name;
+    if (name === undefined) return [];
+    return entryOf(entryOf(value, name)?.value, PROVIDER_ADDRESS) ? [name, PROVIDER_ADDRESS] : name;
+  });
+  return [...new Set(names)];
 }
 
 function engineIn(value: YamlValue): DatabaseEngine | undefined {
@@ -122,9 +172,11 @@ function readSettings(
     ),
   );
   const readIp = settings.includes("read-address") ? renamed("read-address", "ip") : [];
+  const provider = fields.entry(PROVIDER_ADDRESS);
   fields.finish((key) => misplaced.get(key));
   return {
     params,
+    provider,
     // A `nic` without any address is reported as an address without `ip`.
     address: ip.length === 0 && readIp.length > 0 ? [] : [...ip, ...nic],
     readAddress: readIp.length === 0 ? [] : [...readIp, ...nic],
@@ -142,7 +194,7 @@ function isFree(context: LoadContext, all: YamlMap, name: string, owner: string)
 
 function constraintsOf(
   id: string,
-  { address, readAddress, nodes }: Settings,
+  { address, readAddress, provider, nodes }: Settings,
 ): Record<string, Plain> {
   const elsewhere = nodes.map((name) => `#uname ne ${name}`).join(" and ");
   const readable = `paceline-readable-${id}-server`;
@@ -155,16 +207,25 @@ function constraintsOf(
           { resource: `${id}-read-ip`, rule: `${readable} eq replica`, score: REPLICA_SCORE },
         ]),
   ];
+  const hasIp = address.length > 0;
+  const colocation: Plain[] = [];
+  const order: Plain[] = [];
+  if (hasIp) {
+    colocation.push({ resource: `${id}-ip`, with: `${id}:Promoted` });
+    order.push(
+      { first: `${id}:promote`, then: `${id}-ip:start`, symmetrical: "false" },
+      // Clients keep working during the checkpoint, and then see their connections close.
+      { first: `${id}:demote`, then: `${id}-ip:stop`, symmetrical: "false", kind: "Optional" },
+    );
+  }
+  if (provider !== undefined) {
+    colocation.push({ resource: `${id}-provider`, with: hasIp ? `${id}-ip` : `${id}:Promoted` });
+    const first = hasIp ? `${id}-ip:start` : `${id}:promote`;
+    order.push({ first, then: `${id}-provider:start`, symmetrical: "false" });
+  }
   return {
     ...(location.length > 0 && { location }),
-    ...(address.length > 0 && {
-      colocation: [{ resource: `${id}-ip`, with: `${id}:Promoted` }],
-      order: [
-        { first: `${id}:promote`, then: `${id}-ip:start`, symmetrical: "false" },
-        // Clients keep working during the checkpoint, and then see their connections close.
-        { first: `${id}:demote`, then: `${id}-ip:stop`, symmetrical: "false", kind: "Optional" },
-      ],
-    }),
+    ...(order.length > 0 && { colocation, order }),
   };
 }
 

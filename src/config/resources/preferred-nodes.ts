@@ -1,3 +1,4 @@
+import { nodesAt, SITE_ATTRIBUTE, sitesOf } from "../../model/definition/node-sites.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { Constraint, LocationConstraint } from "../../model/definition/policy-definition.ts";
 import {
@@ -19,7 +20,7 @@ import type { ResourceSource } from "./resource-source.ts";
  */
 const STEP: Score = 10;
 
-/** Reads `prefer`. Node names are validated later. */
+/** Reads `prefer`. The names of nodes and sites are validated later. */
 export function readPreferred(context: LoadContext, fields: MapFields): readonly Word[] {
   const entry = fields.entry("prefer");
   const words = fields.words("prefer") ?? [];
@@ -35,7 +36,7 @@ export function readPreferred(context: LoadContext, fields: MapFields): readonly
       return false;
     }
     known.add(name);
-    context.references.push({ kind: "node", name, span, by, isListed: true });
+    context.references.push({ kind: "place", name, span, by, isListed: true });
     return true;
   });
 }
@@ -46,20 +47,35 @@ const EXAMPLE = "prefer: [node1, node2]";
 export function preferenceConstraints(
   context: LoadContext,
   sources: readonly ResourceSource[],
+  nodes: readonly NodeSource[],
 ): LocationConstraint[] {
   return sources.flatMap(({ id, span, prefer = [] }) => {
     const says = `prefer: [${prefer.map(({ text }) => text).join(", ")}]`;
-    return prefer.map(({ text: node }, place) => ({
-      kind: "location" as const,
-      id: freeId(context, `prefer-${id}-${node}`, span),
-      resource: id,
-      node,
-      score: STEP * (prefer.length - place),
-      rules: [],
-      says,
-      setting: "prefer" as const,
-    }));
+    return nodesByPlace(prefer, nodes).flatMap((names, place) =>
+      names.map((node) => ({
+        kind: "location" as const,
+        id: freeId(context, `prefer-${id}-${node}`, span),
+        resource: id,
+        node,
+        score: STEP * (prefer.length - place),
+        rules: [],
+        says,
+        setting: "prefer" as const,
+      })),
+    );
   });
+}
+
+/** The nodes of each entry. A site stands for those of its nodes that run resources and have no entry of their own. */
+function nodesByPlace(prefer: readonly Word[], nodes: readonly NodeSource[]): string[][] {
+  const names = prefer.map(({ text }) => text);
+  const placed = nodes.map(({ policy }) => policy);
+  const others = placed.filter(({ name, type }) => type !== "witness" && !names.includes(name));
+  return names.map((name) =>
+    sitesOf(placed).includes(name) && !placed.some((node) => node.name === name)
+      ? nodesAt(others, name)
+      : [name],
+  );
 }
 
 /** The sections against which `prefer` and `failback` are checked. */
@@ -81,7 +97,9 @@ export function checkPreferences(context: LoadContext, around: Surroundings): vo
     else if (first === undefined) continue;
     else if (source.kind === "clone" && plainValue(source.clone.meta, "promotable") === "true") {
       const message = `resource ${id}: prefer does not say where a promotable clone is promoted`;
-      const hint = `constraints: { location: [{ resource: "${id}:Promoted", node: ${first.text}, score: 100 }] }`;
+      const isNode = around.nodes.some(({ name }) => name === first.text);
+      const where = isNode ? `node: ${first.text}` : `rule: "${SITE_ATTRIBUTE} eq ${first.text}"`;
+      const hint = `constraints: { location: [{ resource: "${id}:Promoted", ${where}, score: 100 }] }`;
       context.report.error("RESOURCE_KIND", first.span, message, hint);
     } else {
       checkWitnesses(context, source, around.nodes);
@@ -119,9 +137,12 @@ function checkWitnesses(
   const witnesses = new Set(
     nodes.filter(({ policy }) => policy.type === "witness").map(({ name }) => name),
   );
+  const placed = nodes.map(({ policy }) => policy);
   for (const { text: name, span } of prefer) {
-    if (!witnesses.has(name)) continue;
-    const message = `resource ${id} prefers ${name}, which is a witness and runs nothing`;
+    const atSite = nodesAt(placed, name);
+    if (!(atSite.length > 0 ? atSite : [name]).every((each) => witnesses.has(each))) continue;
+    const what = witnesses.has(name) ? "is a witness" : "has only witnesses";
+    const message = `resource ${id} prefers ${name}, which ${what} and runs nothing`;
     context.report.error("WITNESS_PREFERRED", span, message, "name nodes that run resources");
   }
 }
@@ -133,14 +154,17 @@ function checkOrder(
   { nodes, constraints }: Surroundings,
 ): void {
   const placing = constraints.filter((each) => each.kind === "location" && isPlain(each, id));
-  if (placing.length === prefer.length) return;
+  const places = nodesByPlace(prefer, nodes);
+  if (placing.length === places.flat().length) return;
   const scoreOf = (node: string): Score =>
     (placing as LocationConstraint[])
       .filter((each) => each.node === node)
       .reduce((sum, { score = 0 }) => addScores(sum, score), 0);
-  const names = new Set([...prefer.map(({ text }) => text), ...nodes.map(({ name }) => name)]);
-  for (const { text: node, span } of prefer) {
-    names.delete(node);
+  const names = new Set([...places.flat(), ...nodes.map(({ name }) => name)]);
+  for (const [place, { span }] of prefer.entries()) {
+    for (const each of places[place]!) names.delete(each);
+    const [node] = places[place]!.toSorted((a, b) => scoreOf(b) - scoreOf(a));
+    if (node === undefined) continue;
     const score = scoreOf(node);
     const rival = [...names].find((each) => scoreOf(each) >= score);
     const hint = "remove either the constraint or the prefer setting";

@@ -125,7 +125,12 @@ function readPrimitive(
   }
   const params = new Map<string, WrittenParam>();
   const visit = (name: string, value: string, entry: YamlEntry): void => {
-    params.set(name, { text: value, span: entry.value.span, keySpan: entry.keySpan });
+    params.set(name, {
+      text: value,
+      span: entry.value.span,
+      keySpan: entry.keySpan,
+      earlier: params.get(name),
+    });
   };
   const seen = { visit, encoders: encodersOf(agent) };
   const common = readCommon(context, fields, id, RESOURCE_META, seen);

@@ -70,6 +70,8 @@ function readNode(context: LoadContext, entry: YamlEntry): NodeSource | undefine
   const role = fields.setting(SETTINGS.nodes, "role");
   const addresses = readAddresses(context, name, short ? entry.value : fields.value("addresses"));
   const votes = fields.setting(SETTINGS.nodes, "votes");
+  const site = readSiteName(context, fields.setting(SETTINGS.nodes, "site"), fields.value("site"));
+  const place = site === undefined ? {} : { site };
   const id = fields.setting(SETTINGS.nodes, "id") ?? name;
   const attributes = readAttributeSets(context, fields.value("attributes"), {
     label: `attributes of ${name}`,
@@ -97,9 +99,25 @@ function readNode(context: LoadContext, entry: YamlEntry): NodeSource | undefine
     settings:
       role === "remote"
         ? undefined
-        : { name, addresses: addresses.map(({ text }) => text), votes, role },
-    policy: { id, name, type: POLICY_TYPES[role], attributes, utilization },
+        : { name, addresses: addresses.map(({ text }) => text), votes, role, ...place },
+    policy: { id, name, type: POLICY_TYPES[role], attributes, utilization, ...place },
   };
+}
+
+export function readSiteName(
+  context: LoadContext,
+  name: string | undefined,
+  value: YamlValue | undefined,
+): string | undefined {
+  if (name === undefined || NODE_NAME.test(name)) return name;
+  const hint = "letters, digits, hyphens, underscores and dots, at most 64";
+  context.report.error(
+    "BAD_ID",
+    value?.span,
+    `${quote(name)} is not a valid name for a site`,
+    hint,
+  );
+  return name;
 }
 
 /** Maps roles to the node types of the policy engine. */

@@ -7,6 +7,7 @@ import { listHint } from "../values/value-hints.ts";
 import { quote, readMap, type Word } from "../values/value-readers.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import type { NodeSource } from "./nodes-section.ts";
+import { readTieBreakerSite } from "./tie-breaker-site.ts";
 
 /** Port of `pacelined --arbiter`. */
 const ARBITER_PORT = 7799;
@@ -37,6 +38,7 @@ export function readQuorum(
   const disk = readPath(context, fields, "disk");
   const arbiter = readArbiter(context, fields);
   const arbiterKeyFile = readPath(context, fields, "arbiter-key-file");
+  const tieBreakerSite = readTieBreakerSite(context, fields, nodes, { arbiter, disk, pingTargets });
   const settings: QuorumSettings = {
     ...(expectedVotes === undefined ? {} : { expectedVotes }),
     twoNode: twoNode ?? false,
@@ -54,6 +56,7 @@ export function readQuorum(
     ...(disk === undefined ? {} : { disk }),
     ...(arbiter === undefined ? {} : { arbiter }),
     ...(arbiterKeyFile === undefined ? {} : { arbiterKeyFile }),
+    ...(tieBreakerSite === undefined ? {} : { tieBreakerSite }),
   };
   fields.finish();
   checkQuorum(context, fields, settings, nodes);

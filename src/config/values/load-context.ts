@@ -7,6 +7,9 @@ import type { OptionKind, OptionTable } from "./option-kinds.ts";
 export interface Reference {
   readonly kind:
     | "node"
+    | "site"
+    /** A node or a site. */
+    | "place"
     | "resource"
     | "template"
     | "device"
@@ -47,6 +50,8 @@ export interface WrittenParam {
   readonly text: string;
   readonly span: Span;
   readonly keySpan: Span;
+  /** The value in an earlier set, which has another rule. */
+  readonly earlier?: WrittenParam | undefined;
 }
 
 export interface FieldType {

@@ -97,6 +97,7 @@ function plainNodes(nodes: readonly PolicyNode[], settings: readonly NodeSetting
         id: node.id === node.name ? undefined : node.id,
         addresses: setting?.addresses,
         role: ROLES[node.type],
+        site: node.site,
         votes: setting === undefined || setting.votes === 1 ? undefined : String(setting.votes),
         attributes: plainSets(node.attributes),
         utilization: plainSets(node.utilization),

@@ -1,5 +1,6 @@
 import { withPermanentAttributes } from "../../cib/attribute-policy.ts";
 import { drainingWitnesses } from "../../cib/draining-witnesses.ts";
+import { lastSites } from "../../cib/last-sites.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import { type LoadResult, loadDefinition } from "../../config/load-definition.ts";
 import { type Note, note } from "../../core/note.ts";
@@ -195,6 +196,7 @@ export class ActiveDefinition {
       pausesBalancing:
         definition.text !== this.#definition.text || this.#pause.lastsWith(cib.overrides),
       earlier: earlierPolicies(cib, definition.text),
+      lastSites: lastSites(cib),
       draining: drainingWitnesses(cib, definition),
       ...(this.#hasUnfencing ? { providesUnfencing: true } : {}),
     };

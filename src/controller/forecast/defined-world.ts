@@ -1,12 +1,15 @@
+import { currentSites } from "../../cib/last-sites.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import { sitesOf } from "../../model/definition/node-sites.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { applyPlan } from "../../policy/outcome/apply-plan.ts";
 import { allWell } from "../../policy/outcome/idle-checks.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
+import { definedDatabases } from "./defined-databases.ts";
 import type { ForecastWorld } from "./loss-scenario.ts";
 import { reasonUnfenceable } from "./loss-scenario.ts";
 
@@ -40,11 +43,17 @@ export function definedWorld(
     status = applyPlan(policy, status, last, Math.floor(wall / 1_000));
     last = plan(policy, status, wall);
   }
+  const databases =
+    sitesOf(definition.nodes).length === 0 ? [] : definedDatabases(definition, last);
   const members = definition.nodes.map(({ name }) => ({
     name,
+    leads: databases.flatMap(({ id, primary }) => (primary === name ? id : [])),
+    confirms: databases.flatMap(({ id, confirmers }) => (confirmers.includes(name) ? id : [])),
     unfenceable: reasonUnfenceable(definition.fencing, name),
     hasWatchdog: watchdogWait(definition) > 0,
   }));
-  const facts = { members, excused: [], dismissed: [] };
-  return { definition, policy, status, plan: last, wall, facts };
+  const needReplica = databases.flatMap(({ id, needsReplica }) => (needsReplica ? id : []));
+  const facts = { members, excused: [], dismissed: [], needReplica };
+  const lastSites = currentSites(definition.nodes, last);
+  return { definition, policy: { ...policy, lastSites }, status, plan: last, wall, facts };
 }

@@ -1,5 +1,11 @@
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { FailoverGap, LossSimulation, NodeLoss } from "../../model/reports/node-loss.ts";
+import { sitesOf } from "../../model/definition/node-sites.ts";
+import type {
+  FailoverGap,
+  LossForecast,
+  LossSimulation,
+  NodeLoss,
+} from "../../model/reports/node-loss.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { unplacedReason } from "../../model/text/obstacles.ts";
 import { stoppedWords } from "../../model/text/status-words.ts";
@@ -8,7 +14,13 @@ import { simulate } from "../../policy/outcome/simulation.ts";
 import { applyWhatIfs } from "../../policy/outcome/what-if.ts";
 import { withProperty } from "../settings/cluster-properties.ts";
 import { healthyStatus } from "./defined-world.ts";
-import type { Cause, ForecastFacts, ForecastWorld, LossScenario } from "./loss-scenario.ts";
+import type {
+  Cause,
+  ForecastFacts,
+  ForecastWorld,
+  LossScenario,
+  LostParts,
+} from "./loss-scenario.ts";
 import { lossScenario } from "./loss-scenario.ts";
 import type { Served } from "./plan-outcome.ts";
 import { dropped, failingActions, feasiblePart, servedAfter } from "./plan-outcome.ts";
@@ -23,14 +35,22 @@ export type Forecast<Result> = Generator<PlanRequest, Result, Plan>;
 /** The loss of each node needs a plan, so the work grows with the square of the nodes. */
 const NODES_MAX = 16;
 
-/** Forecasts the loss of each member; undefined if the question does not apply. */
-export function* forecastLosses(world: ForecastWorld): Forecast<NodeLoss[] | undefined> {
+/** Forecasts the loss of each member and site; undefined if the question does not apply. */
+export function* forecastLosses(world: ForecastWorld): Forecast<LossForecast | undefined> {
   const { length } = world.definition.nodes;
   if (length < 2 || length > NODES_MAX || servedAfter(world.plan).size === 0) return undefined;
-  const losses: NodeLoss[] = [];
+  const nodeLosses: NodeLoss[] = [];
   for (const { name } of world.facts.members)
-    losses.push((yield* forecastLoss(world, [name])).nodeLoss);
-  return losses;
+    nodeLosses.push((yield* forecastLoss(world, { lost: [name] })).nodeLoss);
+  const { nodes } = world.definition;
+  if (sitesOf(nodes).length < 2) return { nodeLosses };
+  const siteLosses: NodeLoss[] = [];
+  const present = nodes.filter((node) =>
+    world.facts.members.some(({ name }) => name === node.name),
+  );
+  for (const site of sitesOf(present))
+    siteLosses.push((yield* forecastLoss(world, { lost: [], sites: [site] })).nodeLoss);
+  return { nodeLosses, siteLosses };
 }
 
 export interface PlannedLoss {
@@ -42,17 +62,18 @@ export interface PlannedLoss {
 
 export function* forecastLoss(
   world: ForecastWorld,
-  lost: readonly string[],
+  parts: LostParts,
   explain = false,
 ): Forecast<PlannedLoss> {
-  const scenario = lossScenario(world, lost);
-  const { policy, status } = scenario;
+  const scenario = lossScenario(world, parts);
+  const { policy, status, lost } = scenario;
   const before = servedAfter(world.plan);
   const first = outcomeOf(yield { policy, status, explain }, scenario, world.facts);
-  const node = lost.join(" and ");
+  const isSites = parts.lost.length === 0 && parts.sites !== undefined;
+  const name = { node: lost.join(" and "), ...(isSites && { site: parts.sites.join(" and ") }) };
   const result = { scenario, plan: first.feasible };
   if (dropped(before, first.served).length === 0) {
-    return { ...result, nodeLoss: { node, survives: true, gaps: [], pinned: [] } };
+    return { ...result, nodeLoss: { ...name, survives: true, gaps: [], pinned: [] } };
   }
   // Some resources start only in a second transition. Its plan also gives the reasons.
   const next = applyPlan(policy, status, first.feasible, Math.floor(world.wall / 1_000));
@@ -70,16 +91,13 @@ export function* forecastLoss(
   const pinned = down.filter((id) => tied.has(id));
   return {
     ...result,
-    nodeLoss: { node, survives: gaps.size === 0, gaps: [...gaps.values()], pinned },
+    nodeLoss: { ...name, survives: gaps.size === 0, gaps: [...gaps.values()], pinned },
   };
 }
 
 /** The forecast with everything that `simulate` and `explain` show. */
-export function* simulateLoss(
-  world: ForecastWorld,
-  lost: readonly string[],
-): Forecast<LossSimulation> {
-  const { nodeLoss, scenario, plan } = yield* forecastLoss(world, lost, true);
+export function* simulateLoss(world: ForecastWorld, parts: LostParts): Forecast<LossSimulation> {
+  const { nodeLoss, scenario, plan } = yield* forecastLoss(world, parts, true);
   const { before, after } = simulate(() => plan, scenario.policy, scenario.status, world.wall);
   // Parameters may hold secrets, and read-only clients may ask.
   const actions = plan.actions.map(

@@ -5,6 +5,7 @@ import { judgeQuorum } from "../../membership/quorum.ts";
 import type { ClusterStatus, LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Definition, FencingSettings } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { nodesAt } from "../../model/definition/node-sites.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
 import { flawedDevice } from "../../model/definition/stock-fence-agents.ts";
@@ -46,6 +47,10 @@ export interface MemberFacts {
   readonly isNeededToCommit?: boolean;
   /** The unmanaged resources that would count as active after its loss. */
   readonly leftActive?: readonly LeftActive[];
+  /** The primitives whose primary is there. */
+  readonly leads?: readonly string[];
+  /** The primitives whose replica there may confirm commits. */
+  readonly confirms?: readonly string[];
   /** The errors that its agents report, by primitive. */
   readonly agentErrors?: readonly (readonly [resource: string, text: string])[];
 }
@@ -63,7 +68,14 @@ export interface LossScenario extends Pick<ForecastWorld, "policy" | "status"> {
   failure(action: PlanAction): Cause | undefined;
 }
 
-export function lossScenario(world: ForecastWorld, lost: readonly string[]): LossScenario {
+/** Nodes, and sites with everything in them. */
+export interface LostParts {
+  readonly lost: readonly string[];
+  readonly sites?: readonly string[] | undefined;
+}
+
+export function lossScenario(whole: ForecastWorld, parts: LostParts): LossScenario {
+  const { world, lost } = withoutSites(whole, parts);
   const { definition, facts } = world;
   const gone = facts.members.filter(({ name }) => lost.includes(name));
   const { quorum, obstacle, isFinal } = quorumAfter(world, lost);
@@ -88,9 +100,31 @@ export function lossScenario(world: ForecastWorld, lost: readonly string[]): Los
     isReset: !quorum.quorate && watchdogWait(definition) > 0,
     // A fencing counts only once it is committed, which needs quorum even under `ignore`.
     failure: (action) =>
-      unwritten ?? (isFinal && action.kind === "fence" ? obstacle : failureOf(action, facts)),
+      unwritten ?? (isFinal && action.kind === "fence" ? obstacle : failureOf(action, facts, gone)),
   };
 }
+
+/** A site takes its BMCs and power switches with it, and the tie-breaker if that is there. */
+function withoutSites(
+  world: ForecastWorld,
+  { lost, sites = [] }: LostParts,
+): { world: ForecastWorld; lost: readonly string[] } {
+  const { nodes, quorum } = world.definition;
+  const atSites = sites.flatMap((site) => nodesAt(nodes, site));
+  const members = world.facts.members.map((member) => ({
+    ...member,
+    ...(atSites.includes(member.name) && { unfenceable: LOST_WITH_SITE }),
+    ...(sites.some((site) => site === quorum.tieBreakerSite) && { lacksTieBreaker: true }),
+  }));
+  const online = atSites.filter((node) => members.some(({ name }) => name === node));
+  return {
+    world: { ...world, facts: { ...world.facts, members } },
+    lost: [...new Set([...lost, ...online])],
+  };
+}
+
+const LOST_WITH_SITE =
+  "an operator would have to confirm that the nodes are off, because their fence devices are lost with the site and they have no watchdog";
 
 /** The quorum once the remaining nodes have fenced those that they have to. `isFinal`: no fencing would restore it. */
 function quorumAfter(
@@ -129,17 +163,26 @@ function quorumAfter(
 function failureOf(
   { kind, operation, node, resource = "" }: PlanAction,
   { members }: ForecastFacts,
+  gone: readonly MemberFacts[],
 ): Cause | undefined {
   const member = members.find(({ name }) => name === node);
   if (kind === "fence" && operation !== "on") {
     return member?.unfenceable === undefined || member.hasWatchdog ? undefined : notFenced(member);
   }
   if (operation !== "start" && operation !== "promote") return undefined;
-  const error = member?.agentErrors?.find(([id]) => id === resourceIdOf(resource));
+  const primitive = resourceIdOf(resource);
+  const confirmer = gone.find(({ confirms }) => confirms?.includes(primitive));
+  if (operation === "promote" && confirmer && gone.some(({ leads }) => leads?.includes(primitive)))
+    return {
+      cause: "CONFIRMATION",
+      reason: `${confirmer.name} confirms commits and would be lost with the primary, so a promotion would need --accept-loss`,
+    };
+  const error = member?.agentErrors?.find(([id]) => id === primitive);
   return error && { cause: "AGENT", reason: `${error[0]} on ${node}: ${error[1]}` };
 }
 
 function notFenced({ unfenceable }: MemberFacts): Cause {
+  if (unfenceable === LOST_WITH_SITE) return { cause: "FENCING", reason: unfenceable };
   return { cause: "FENCING", reason: `the node cannot be fenced: ${unfenceable}` };
 }
 

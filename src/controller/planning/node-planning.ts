@@ -8,6 +8,7 @@ import { Coordinator } from "./coordinator.ts";
 import { DrillSchedule, nextDrillCheck } from "./drill-schedule.ts";
 import { FailbackMemory } from "./failback-memory.ts";
 import { KeptRunning } from "./kept-running.ts";
+import { SiteMemory } from "./site-memory.ts";
 import { WhatIfPlans } from "./what-if-plans.ts";
 import { WitnessDrain } from "./witness-drain.ts";
 
@@ -20,6 +21,7 @@ export class Planning {
   readonly failbacks = new FailbackMemory();
   readonly kept = new KeptRunning();
   readonly witnesses = new WitnessDrain();
+  readonly sites = new SiteMemory();
   readonly announcing = new Announcing();
 
   constructor(context: CoordinatorContext, executor: OrderExecutor, timeZone?: () => string) {

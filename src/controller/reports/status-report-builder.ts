@@ -6,6 +6,7 @@ import { warning } from "../../health/warning.ts";
 import { tracesIn } from "../../model/cluster/agent-trace.ts";
 import { checkFaultName } from "../../model/cluster/check-fault.ts";
 import { isServerOverride, type Override } from "../../model/cluster/cib.ts";
+import { isTargeted } from "../../model/definition/node-sites.ts";
 import { serverIds } from "../../model/definition/service-definition.ts";
 import type { NodeReason } from "../../model/reports/status-codes.ts";
 import type {
@@ -98,6 +99,7 @@ function nodeReport(source: ReportSource, name: string): NodeReport {
     ...(why === undefined ? {} : { why }),
     role: settings?.role ?? "full",
     votes: settings?.votes ?? 0,
+    ...(settings?.site !== undefined && { site: settings.site }),
     isDc: source.dc === name,
     incarnation: source.members.get(name) ?? null,
     version: source.members.has(name) ? source.version : null,
@@ -120,9 +122,11 @@ function nodeState(
   if (!source.members.has(name)) return absentState(source, name);
   if (source.dc !== null && openFencing(source.cib.fencing, name) !== undefined)
     return { state: "pending", why: { code: "COUNTED_OFF" } };
+  const settings = source.definition.nodes.find((node) => node.name === name);
+  const site = settings?.role === "full" ? settings.site : undefined;
   const override = source.cib.overrides.find(
     (entry) =>
-      entry.target === name &&
+      isTargeted(entry.target, { name, site }) &&
       (entry.kind === "standby" || entry.kind === "maintenance") &&
       (entry.expires === undefined || entry.expires > source.wall),
   );

@@ -9,6 +9,7 @@ import type { Feature } from "../../model/cluster/feature.ts";
 import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
+import { sitesOf } from "../../model/definition/node-sites.ts";
 import {
   type PolicyDefinition,
   type PrimitiveDefinition,
@@ -36,6 +37,7 @@ const LATER_POSTGRESQL_PARAMS = [
 
 /** The parts of a definition that earlier releases cannot read, each with the feature that it requires. */
 function laterParts({
+  nodes,
   services,
   drills,
   notify,
@@ -65,6 +67,8 @@ function laterParts({
     ["the agent provider-address", "provider-address", hasAgent(PROVIDER_ADDRESS)],
     ["a postgresql resource", "postgresql", hasAgent("postgresql")],
     ["a mysql resource", "mysql", hasAgent("mysql")],
+    ["sites", "sites", sitesOf(nodes).length > 0],
+    ["a database's provider-address", "sites", shortForms?.includes(PROVIDER_ADDRESS) === true],
     ["the agent redis", "redis", hasAgent("redis")],
     ["the short form redis", "database-settings", shortForms?.includes("redis") === true],
     ...LATER_POSTGRESQL_PARAMS.map((name): [string, Feature, boolean] => [

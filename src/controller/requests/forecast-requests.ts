@@ -1,12 +1,12 @@
 import type { WhatIfRequest } from "../../model/reports/control.ts";
-import type { NodeLoss } from "../../model/reports/node-loss.ts";
+import type { LossForecast } from "../../model/reports/node-loss.ts";
 import type { Respond } from "../contracts/replies.ts";
 import { fail, notReady, ok } from "../contracts/replies.ts";
 import type { AskPlan } from "../forecast/forecast-runner.ts";
 import { runForecast } from "../forecast/forecast-runner.ts";
 import type { Forecast } from "../forecast/loss-forecast.ts";
 import { forecastLosses, simulateLoss } from "../forecast/loss-forecast.ts";
-import type { ForecastWorld } from "../forecast/loss-scenario.ts";
+import type { ForecastWorld, LostParts } from "../forecast/loss-scenario.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
 
 /** A status waits for a forecast of up to this many instances times members. A larger one appears when it is ready. */
@@ -15,7 +15,7 @@ const AWAITED_SIZE_MAX = 300;
 /** Answers the requests that need a forecast. Nothing is computed until somebody asks. */
 export class ForecastRequests {
   readonly #requests: PlannedChanges;
-  #known: { readonly key: string; readonly losses?: readonly NodeLoss[] | undefined } | undefined;
+  #known: { readonly key: string; readonly losses?: LossForecast | undefined } | undefined;
 
   constructor(requests: PlannedChanges) {
     this.#requests = requests;
@@ -25,9 +25,8 @@ export class ForecastRequests {
     const { ports, whatIf } = this.#requests;
     this.#refresh(respond, () =>
       whatIf(ports.statusQuestion(), respond, (plan) => {
-        const nodeLosses =
-          this.#known?.key === ports.forecastKey() ? this.#known?.losses : undefined;
-        respond(ok({ ...ports.report(plan), ...(nodeLosses && { nodeLosses }) }));
+        const losses = this.#known?.key === ports.forecastKey() ? this.#known?.losses : undefined;
+        respond(ok({ ...ports.report(plan), ...losses }));
       }),
     );
   }
@@ -44,13 +43,18 @@ export class ForecastRequests {
       );
   }
 
-  simulate(nodes: readonly string[], respond: Respond): void {
+  simulate({ lost: nodes, sites }: LostParts, respond: Respond): void {
     const { ports } = this.#requests;
     const refusal = nodes
       .map((lost) => ports.refuseWhatIf({ method: "what-if", lost }))
       .find(Boolean);
     if (refusal !== undefined) respond(refusal);
-    else this.#answer(ports.forecastWorld(true), (world) => simulateLoss(world, nodes), respond);
+    else
+      this.#answer(
+        ports.forecastWorld(true),
+        (world) => simulateLoss(world, { lost: nodes, sites }),
+        respond,
+      );
   }
 
   #answer(

@@ -66,10 +66,16 @@ export class RecordRequests {
     const record = { value, ...(outdatedRecords(cib).has(name) && { isOutdated: true as const }) };
     if (attribute === undefined) return { ...record, nodes: [] };
     const full = this.#ports.definition().nodes.filter(({ role }) => role === "full");
-    const nodes = full.map(({ name: node, addresses }) => {
+    const nodes = full.map(({ name: node, addresses, site }) => {
       const known = this.#ports.attributesOf(node);
       const text = known !== undefined && Object.hasOwn(known, attribute) ? known[attribute]! : "";
-      return { name: node, addresses, isOnline: known !== undefined, value: text };
+      return {
+        name: node,
+        addresses,
+        ...(site !== undefined && { site }),
+        isOnline: known !== undefined,
+        value: text,
+      };
     });
     return { ...record, nodes };
   }

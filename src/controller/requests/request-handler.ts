@@ -121,7 +121,7 @@ export class RequestHandler {
         this.#forecasts.whatIf(request, respond);
         break;
       case "simulate":
-        this.#forecasts.simulate(request.lost, respond);
+        this.#forecasts.simulate(request, respond);
         break;
       case "wait":
         this.#wait(now, request.timeoutMs, respond);

@@ -1,6 +1,7 @@
 import { CLUSTER_OPTIONS } from "../../config/values/cluster-options.ts";
 import { FORMER_OPTIONS } from "../../model/definition/former-options.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { SITE_ATTRIBUTE } from "../../model/definition/node-sites.ts";
 import type {
   PolicyDefinition,
   ResourceDefinition,
@@ -16,7 +17,11 @@ import { fail, ok } from "../contracts/replies.ts";
 import { chainTo } from "../state/failure-reports.ts";
 
 /** Reads a value from the definition and its overrides. This needs no DC, since agents also ask while they stop. */
-export function readSetting(policy: PolicyDefinition, request: SettingRequest): ControlReply {
+export function readSetting(
+  policy: PolicyDefinition,
+  request: SettingRequest,
+  site?: string,
+): ControlReply {
   const { section, name, resource = "" } = request;
   if (section === "properties") return lookUp([policy.properties], FORMER_OPTIONS[name] ?? name);
   const chain = chainTo(policy.resources, resourceIdOf(resource)).reverse();
@@ -26,7 +31,24 @@ export function readSetting(policy: PolicyDefinition, request: SettingRequest): 
     const template = policy.templates.find(({ id }) => id === each.template);
     return [...(template?.[section] ?? []), ...each[section]];
   };
-  return lookUp([...chain.map(setsOf), section === "meta" ? policy.resourceDefaults : []], name);
+  const levels = [...chain.map(setsOf), section === "meta" ? policy.resourceDefaults : []];
+  return lookUp(
+    levels.map((sets) => sets.flatMap((set) => atSite(set, site))),
+    name,
+  );
+}
+
+/** Decides a rule that only names a site. */
+function atSite(set: AttributeSet, site: string | undefined): AttributeSet[] {
+  const { rule, ...plain } = set;
+  const [only, ...more] = rule?.conditions ?? [];
+  const isOfSite =
+    only !== undefined &&
+    "attribute" in only &&
+    only.attribute === SITE_ATTRIBUTE &&
+    only.operation === "eq";
+  if (!isOfSite || more.length > 0) return [set];
+  return only.value === site ? [plain] : [];
 }
 
 /** The first level that has the name decides; within it, the highest score and then the later set. */

@@ -53,7 +53,10 @@ export function whatIfForecast(
     const status =
       cleanup === undefined ? given : cleanedUp(activeDefinition, coordinator, given, cleanup);
     if (lost === undefined) return report(yield { policy, status }, isQuorate(node));
-    const { plan, scenario, nodeLoss } = yield* forecastLoss({ ...world, policy, status }, [lost]);
+    const { plan, scenario, nodeLoss } = yield* forecastLoss(
+      { ...world, policy, status },
+      { lost: [lost] },
+    );
     return { ...report(plan, scenario.status.quorate), nodeLoss };
   };
 }

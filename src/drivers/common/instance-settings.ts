@@ -16,6 +16,7 @@ export function replicationSettings(
     withoutReplica: parameter("without_replica") === "continue" ? "continue" : "wait",
     dataDirectory,
     neverConfirm: words("never_confirm"),
+    confirmAt: parameter("confirm_at"),
     neverPromote: words("never_promote"),
     hasReadAddress: parameter("read_address") !== "",
   };

@@ -41,9 +41,17 @@ export function hasCounts(a: Position, b: Position): boolean {
   return [...countsOf(b)].every(([name, count]) => (counts.get(name) ?? 0n) >= count);
 }
 
+/** The number of transactions in `b` that `a` lacks. */
+export function countMissing(a: Position, b: Position): number {
+  const counts = countsOf(a);
+  const gaps = [...countsOf(b)].map(([name, count]) => Number(count - (counts.get(name) ?? 0n)));
+  return gaps.reduce((sum, gap) => sum + Math.max(0, gap), 0);
+}
+
 export const GTID_ENGINE: DatabaseEngine = {
   name: "MariaDB or MySQL",
   logName: "binary log",
+  logUnit: "transactions",
   unreplicated: {
     risk: "cannot protect",
     remedy: "convert them to InnoDB",

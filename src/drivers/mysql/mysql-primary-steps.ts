@@ -8,6 +8,7 @@ import {
   isLimitedTo,
   lastAllowed,
 } from "./confirming-replicas.ts";
+import { countMissing } from "./gtid-position.ts";
 import { shortId } from "./mysql-copy-label.ts";
 import { POLL_MS, type ServerObserver } from "./mysql-server-observer.ts";
 import { finalPosition } from "./primary-shutdown.ts";
@@ -29,6 +30,15 @@ export function primarySteps(server: ServerObserver): Driven<PrimarySteps> {
       const isAlone = lastAllowed(server) === "alone";
       const ready = server.currentReplicas.filter(({ isConfirming }) => isConfirming || !isAlone);
       return copies.filter((copy) => ready.some(({ id }) => id === shortId(copy)));
+    },
+    measureLag(copies) {
+      const { positionOf } = server.dialect.gtids;
+      const end = positionOf(server.primary?.logged ?? "");
+      const lags = resident.replicas
+        .streaming()
+        .filter(({ id }) => copies.some((copy) => id === shortId(copy)))
+        .map(({ kept }) => countMissing(positionOf(kept), end));
+      return lags.length === 0 ? undefined : Math.min(...lags);
     },
     // An acknowledged commit may be missing from the position for a moment, but not from the log.
     async haveFlushed(copies) {

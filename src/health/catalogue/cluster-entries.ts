@@ -1,7 +1,7 @@
 import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { NodeLoss } from "../../model/reports/node-loss.ts";
-import { nodeLossWords } from "../../model/text/loss-words.ts";
+import { fatalLossOption, nodeLossWords } from "../../model/text/loss-words.ts";
 import { entry } from "./entry.ts";
 
 export const CLUSTER_ENTRIES = {
@@ -64,10 +64,9 @@ export const CLUSTER_ENTRIES = {
   FAILOVER_GAP: entry<{ losses: readonly NodeLoss[] }>({
     severity: "warn",
     impact: "at-risk",
-    meaning: "The loss of one node would leave a resource down.",
+    meaning: "The loss of one node or site would leave a resource down.",
     message: ({ losses }) => nodeLossWords(losses),
-    remedy: ({ losses }) =>
-      `see what would happen: paceline simulate --node-fail ${losses.find((each) => !each.survives)?.node}`,
+    remedy: ({ losses }) => `see what would happen: paceline simulate ${fatalLossOption(losses)}`,
     example: { losses: [{ node: "node2", survives: false, pinned: [], gaps: [] }] },
   }),
   /** No DC can be elected because `nodes` have lost their stored state; `absent` may still have it. */

@@ -21,6 +21,7 @@ export interface RecordAnswer {
   readonly nodes: readonly {
     readonly name: string;
     readonly addresses: readonly string[];
+    readonly site?: string;
     readonly isOnline: boolean;
     readonly value: string;
   }[];

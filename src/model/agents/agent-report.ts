@@ -60,6 +60,8 @@ export interface Replication {
   readonly commits?: "confirmed" | "blocked";
   /** The primary confirms writes that no replica is receiving. */
   readonly isAhead?: true;
+  /** For a primary with replicas at other sites: what the loss of its site would cost. */
+  readonly siteLoss?: SiteLoss;
   /** The number of the primary's replication slots that a successor would lack. */
   readonly lostSlots?: number;
   /** For a mirrored disk: the states of the link and of both disks, in the terms of its own tools. */
@@ -68,14 +70,24 @@ export interface Replication {
   readonly peerDisk?: string;
 }
 
+export interface SiteLoss {
+  /** Only replicas at other sites confirm commits. */
+  readonly isSafe: boolean;
+  /** What the best replica at another site lacks, in the engine's unit. Both are absent if none is streaming. */
+  readonly bytes?: number;
+  readonly transactions?: number;
+}
+
 /** Parses `state=following lag-bytes=0`. Unknown keys and invalid numbers are ignored. */
 export function readReplication(text: string): Replication {
   const fields = new Map(text.split(/\s+/).map((word) => word.split("=", 2) as [string, string]));
-  const [lagBytes, lagSeconds, progress, lostSlots] = [
+  const [lagBytes, lagSeconds, progress, lostSlots, bytes, transactions] = [
     "lag-bytes",
     "lag-seconds",
     "progress",
     "lost-slots",
+    "site-loss-bytes",
+    "site-loss-transactions",
   ].map((key) => {
     const value = fields.get(key) ?? "";
     return /^\d{1,20}(\.\d+)?$/.test(value) ? Number(value) : undefined;
@@ -86,6 +98,11 @@ export function readReplication(text: string): Replication {
     (key) => /^\w{1,30}$/.exec(fields.get(key) ?? "")?.[0],
   );
   const takeover = fields.get("takeover");
+  const siteLoss = {
+    isSafe: fields.get("site-loss") === "safe",
+    ...(bytes !== undefined && { bytes }),
+    ...(transactions !== undefined && { transactions }),
+  };
   return {
     state,
     ...(lagBytes !== undefined && { lagBytes }),
@@ -95,6 +112,7 @@ export function readReplication(text: string): Replication {
     ...(fields.get("sync") === "yes" && { isSync: true }),
     ...((commits === "confirmed" || commits === "blocked") && { commits }),
     ...(fields.get("ahead") === "yes" && { isAhead: true }),
+    ...(fields.has("site-loss") && { siteLoss }),
     ...(lostSlots !== undefined && { lostSlots }),
     ...(connection && { connection }),
     ...(disk && { disk }),

@@ -29,6 +29,7 @@
  * - `drbd`: keep the record of outdated DRBD copies, and promote none of them.
  * - `database-settings`: read the short form `redis`, and apply PostgreSQL's `parameters`, `hba` and other later settings.
  * - `mysql`: read that short form, and run its agent.
+ * - `sites`: read a node's `site` and a database's `provider-address`, and put a site in standby.
  */
 export type Feature = (typeof FEATURES)[number];
 
@@ -60,6 +61,7 @@ export const FEATURES = [
   "drbd",
   "database-settings",
   "mysql",
+  "sites",
 ] as const;
 
 /** The part of a status report that lists features. */

@@ -9,7 +9,7 @@ import type { ServiceSettings } from "./service-definition.ts";
 /** A loaded cluster.yaml: its text and its parsed settings. Only `src/config` creates one. */
 export interface Definition {
   readonly text: string;
-  /** The databases whose short forms the text uses. The policy has only their expansions. */
+  /** The short forms that the text uses, by their keys. The policy has only their expansions. */
   readonly shortForms?: readonly string[];
   readonly cluster: string;
   /** In the order of the file. */
@@ -76,6 +76,8 @@ export interface NodeSettings {
   readonly votes: number;
   /** A witness votes and never runs resources. */
   readonly role: "full" | "witness";
+  /** Either all nodes have a site, or none has. */
+  readonly site?: string;
 }
 
 export interface MessagingSettings {
@@ -108,6 +110,8 @@ export interface QuorumSettings {
   readonly arbiter?: string;
   /** The key for talking to the arbiter, where it is not the cluster's own. */
   readonly arbiterKeyFile?: string;
+  /** The site of the arbiter, the disk or the ping targets. Only forecasts use it. */
+  readonly tieBreakerSite?: string;
 }
 
 export type CheckSettings = {

@@ -34,6 +34,8 @@ export interface PolicyDefinition {
   readonly earlier?: () => Iterable<EarlierPolicy>;
   /** On a running cluster: the witnesses that may still run resources, whatever their status shows. */
   readonly draining?: readonly string[];
+  /** The site where each primitive last ran, or was last promoted. */
+  readonly lastSites?: ReadonlyMap<string, string>;
   /** The node attributes that the checks set when all of them pass. */
   readonly passedChecks?: ReadonlyMap<string, string>;
 }
@@ -51,6 +53,7 @@ export interface PolicyNode {
    * resources; old CIBs call it `ping`.
    */
   readonly type: "member" | "witness" | "ping" | "remote";
+  readonly site?: string;
   /** Permanent node attributes (standby and maintenance are among them). */
   readonly attributes: readonly AttributeSet[];
   readonly utilization: readonly AttributeSet[];

@@ -55,8 +55,12 @@ export type ControlRequest =
   /** Explains every resource if none is named. */
   | { readonly method: "explain"; readonly resource?: string; readonly node?: string }
   | WhatIfRequest
-  /** Plans the loss of these members, and changes nothing. It needs the feature `simulate`. */
-  | { readonly method: "simulate"; readonly lost: readonly string[] }
+  /** Plans the loss of these members and sites, and changes nothing. It needs the feature `simulate`, or `sites`. */
+  | {
+      readonly method: "simulate";
+      readonly lost: readonly string[];
+      readonly sites?: readonly string[];
+    }
   /** Answers once the cluster is settled: no transition running, none wanted. */
   | { readonly method: "wait"; readonly timeoutMs: number }
   | { readonly method: "timeline"; readonly limit?: number }

@@ -1,14 +1,22 @@
 import type { SimulatedPlan } from "./simulated-state.ts";
 
-/** The forecast for the loss of a node. Fields and causes may be added, but never renamed. */
+/** The forecast for the loss of a node or a site. Fields and causes may be added, but never renamed. */
 export interface NodeLoss {
   /** Several nodes are joined by " and ". */
   readonly node: string;
+  /** The site that these nodes are lost with, if any. */
+  readonly site?: string;
   /** Every resource that serves clients now would do so again, except those in `pinned`. */
   readonly survives: boolean;
   readonly gaps: readonly FailoverGap[];
   /** The resources that the definition does not allow to run without the node. */
   readonly pinned: readonly string[];
+}
+
+export interface LossForecast {
+  readonly nodeLosses: readonly NodeLoss[];
+  /** Present if the nodes are at several sites. */
+  readonly siteLosses?: readonly NodeLoss[];
 }
 
 /** Primitives that would stay down for the same reason. */
@@ -21,6 +29,7 @@ export interface FailoverGap {
     | "UNMANAGED"
     | "AGENT"
     | "PROMOTION"
+    | "CONFIRMATION"
     | "PLACEMENT";
   readonly reason: string;
 }

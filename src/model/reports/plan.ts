@@ -84,6 +84,8 @@ export interface Placement {
   readonly failback?: Failback;
   /** The score of every node with its components, best first. */
   readonly scores: readonly NodeScore[];
+  /** With sites: the score that ranks this instance for promotion, if it is a candidate. */
+  readonly promotion?: NodeScore;
 }
 
 export interface NodeScore {

@@ -73,6 +73,8 @@ export interface StatusReport {
   readonly services?: readonly ServiceReport[];
   /** The forecast for the loss of each member. Absent while changes are under way, or if the DC is older. */
   readonly nodeLosses?: readonly NodeLoss[];
+  /** The same for each site, if there are several. */
+  readonly siteLosses?: readonly NodeLoss[];
   /** The most severe come first. */
   readonly warnings: readonly StatusWarning[];
 }
@@ -135,6 +137,7 @@ export interface NodeReport {
   readonly detail: string | null;
   readonly why?: NodeReason;
   readonly role: "full" | "witness";
+  readonly site?: string;
   readonly votes: number;
   readonly isDc: boolean;
   /** Grows with every start of its daemon; null if never seen. */

@@ -34,6 +34,11 @@ export const SETTINGS = {
       default: "full",
       meaning: "A witness votes and runs nothing; remote nodes are only simulated.",
     },
+    site: {
+      ...LIVE,
+      kind: "text",
+      meaning: "The room or data centre whose nodes can fail together.",
+    },
     id: {
       ...LIVE,
       kind: "text",
@@ -155,6 +160,13 @@ export const SETTINGS = {
       kind: "text",
       automatic: "the cluster's key",
       meaning: "The path of the key for the arbiter.",
+    },
+    "tie-breaker-site": {
+      ...LIVE,
+      kind: "text",
+      automatic: "the site of a node with the same address",
+      meaning:
+        "Where the arbiter, the disk or the ping targets are; used to forecast the loss of a site.",
     },
   },
   properties: PROPERTIES,

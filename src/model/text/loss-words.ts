@@ -7,10 +7,10 @@ const GAPS_SHOWN = 3;
 /** One line that says whether these losses would be survived, and if not, what would stop and why. */
 export function nodeLossWords(losses: readonly NodeLoss[]): string {
   const nodesByGap = new Map<string, string[]>();
-  for (const { node, gaps } of losses) {
-    for (const { resources, reason } of gaps) {
+  for (const loss of losses) {
+    for (const { resources, reason } of loss.gaps) {
       const effect = `${listed(resources)} (${reason})`;
-      nodesByGap.set(effect, [...(nodesByGap.get(effect) ?? []), node]);
+      nodesByGap.set(effect, [...(nodesByGap.get(effect) ?? []), lostName(loss)]);
     }
   }
   if (nodesByGap.size === 0) return survivalWords(losses);
@@ -22,8 +22,21 @@ export function nodeLossWords(losses: readonly NodeLoss[]): string {
 }
 
 function survivalWords(losses: readonly NodeLoss[]): string {
-  const which = losses.length === 1 ? losses[0]!.node : "any one node";
+  const any = losses.some(({ site }) => site !== undefined)
+    ? "any one node or site"
+    : "any one node";
+  const which = losses.length === 1 ? lostName(losses[0]!) : any;
   const pinned = [...new Set(losses.flatMap((each) => each.pinned))];
   const exception = pinned.length === 0 ? "" : `, except for ${listed(pinned)} (pinned)`;
   return `the cluster would survive the loss of ${which}${exception}`;
+}
+
+function lostName({ node, site }: NodeLoss): string {
+  return site === undefined ? node : `site ${site}`;
+}
+
+/** The option of `simulate` for the first loss that would not be survived. */
+export function fatalLossOption(losses: readonly NodeLoss[]): string {
+  const { node, site } = losses.find(({ survives }) => !survives) ?? {};
+  return site === undefined ? `--node-fail ${node}` : `--site-fail ${site}`;
 }

@@ -1,4 +1,5 @@
 import type { Override } from "../cluster/cib.ts";
+import { targetedSite } from "../definition/node-sites.ts";
 import type { StatusReport } from "../reports/status-report.ts";
 
 /** Turns `web/web1` into `web1 of web`. */
@@ -10,9 +11,10 @@ function serverWords(target: string): string {
 /** An override in words: `node1 is in standby`, `web is banned from node2`. */
 export function overrideWords({ kind, target, node = "?", role }: Override): string {
   const who = role === undefined || role === "Started" ? target : `${target} (${role})`;
+  const site = targetedSite(target);
   switch (kind) {
     case "standby":
-      return `${target} is in standby`;
+      return `${site === undefined ? target : `site ${site}`} is in standby`;
     case "maintenance":
       return `${target} is in maintenance`;
     case "migrate":
@@ -36,9 +38,10 @@ export function overrideWords({ kind, target, node = "?", role }: Override): str
 export function overrideRemoval(override: Override, report?: StatusReport): string {
   const { target } = override;
   const isNode = report?.nodes.some((node) => node.name === override.target) ?? false;
+  const site = targetedSite(target);
   switch (override.kind) {
     case "standby":
-      return `paceline node online ${target}`;
+      return site === undefined ? `paceline node online ${target}` : `paceline site online ${site}`;
     case "maintenance":
       return isNode ? `paceline node ready ${target}` : `paceline resource manage ${target}`;
     case "unmanage":

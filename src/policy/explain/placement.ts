@@ -20,6 +20,14 @@ function scoresOf(ws: WorkingSet, assignment: Assignment): NodeScore[] {
     .sort((a, b) => b.score - a.score || (a.node < b.node ? -1 : 1));
 }
 
+function promotionOf(ws: WorkingSet, resource: Resource): Pick<Placement, "promotion"> {
+  const { node } = resource.assignment;
+  const clone = outermost(resource);
+  if (node?.site === undefined || !clone.cloneConfig.isPromotable) return {};
+  const promotion = scoresOf(ws, clone.assignment).find((each) => each.node === node.name);
+  return promotion?.parts.length ? { promotion } : {};
+}
+
 function placementOf(ws: WorkingSet, resource: Resource): Placement {
   const { assignment, found } = resource;
   const top = outermost(resource);
@@ -46,6 +54,7 @@ function placementOf(ws: WorkingSet, resource: Resource): Placement {
     ...(found.isOutdated && !resource.managed ? { outdated: true } : {}),
     ...(failback === undefined ? {} : { failback }),
     scores: scoresOf(ws, assignment),
+    ...promotionOf(ws, resource),
   };
 }
 

@@ -21,6 +21,7 @@ export class Node {
   online = false;
   standby = false;
   isWitness = false;
+  site: string | undefined;
   /** Standby because an operation with on-fail=standby failed there. */
   standbyOnFail = false;
   unclean = false;

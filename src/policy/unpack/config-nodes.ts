@@ -1,4 +1,5 @@
 import { possiblyActive } from "../../model/agents/possibly-active.ts";
+import { SITE_ATTRIBUTE } from "../../model/definition/node-sites.ts";
 import type { PolicyNode } from "../../model/definition/policy-definition.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { Node } from "../state/entities.ts";
@@ -25,6 +26,7 @@ export function unpackNodes(ws: WorkingSet): void {
     const node = new Node(index, seed.id, seed.name);
     node.kind = seed.kind;
     node.isWitness = node.standby = seed.config?.type === "witness";
+    node.site = seed.config?.site;
     if (seed.later) ws.hiddenNodes.add(node);
     ws.nodes.push(node);
     ws.nodeByName.set(node.name, node);
@@ -124,6 +126,7 @@ function builtInAttributes(ws: WorkingSet, node: Node): void {
   node.attributes.set("#kind", kind);
   node.attributes.set("#uname", node.name);
   node.attributes.set("#id", node.id);
+  if (node.site !== undefined) node.attributes.set(SITE_ATTRIBUTE, node.site);
   node.attributes.set("#is_dc", String(node.isDc));
   const cluster = ws.options.all.get("cluster-name");
   if (cluster !== undefined) node.attributes.set("#cluster-name", cluster);

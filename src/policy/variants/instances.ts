@@ -4,6 +4,7 @@ import { createCloneNotifications } from "../actions/notify.ts";
 import { nodeProblem } from "../explain/reason-text.ts";
 import { unassignResource } from "../placement/assign.ts";
 import { compareInstances } from "../placement/instance-order.ts";
+import { applySpread } from "../placement/site-scores.ts";
 import { ACT } from "../state/action-flags.ts";
 import { pseudoAction } from "../state/action-index.ts";
 import type { Assignment, Node, Resource } from "../state/entities.ts";
@@ -74,6 +75,7 @@ function* assignInstance(
 ): NestedWork<Node | undefined> {
   if (instance.assignment.assigning) return undefined;
   banUnavailable(ws, instance, maxPerNode);
+  applySpread(ws, instance);
   const chosen = yield* assign(ws, instance, prefer, prefer === undefined);
   countOn(instance, chosen);
   return chosen;

@@ -10,6 +10,7 @@ import { thisWithColocations, withThisColocations } from "../placement/colocatio
 import { compatibleInstance } from "../placement/instance-match.ts";
 import { compareInstances } from "../placement/instance-order.ts";
 import { mergeScores } from "../placement/score-merging.ts";
+import { promotionBonus } from "../placement/site-scores.ts";
 import { banPromotionWithoutTicket } from "../placement/tickets.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
 import { pseudoAction } from "../state/action-index.ts";
@@ -181,6 +182,8 @@ function sortPromotable(ws: WorkingSet, clone: Resource): void {
       instance.assignment.sortIndex,
       `promotion of ${instance.id}`,
     );
+    const bonus = promotionBonus(ws, clone, node);
+    if (bonus > 0) clone.assignment.allowed.add(node.index, bonus, `stays at site ${node.site}`);
   }
   // "This with" colocations are in the priorities already.
   for (const c of withThisColocations(clone)) {

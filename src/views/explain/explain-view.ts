@@ -21,7 +21,7 @@ import { overrideText } from "../status/failures-and-overrides.ts";
 import { changesView } from "./changes-view.ts";
 import { promotionLines } from "./promotion-lines.ts";
 import { runLines } from "./run-lines.ts";
-import { scoreLines } from "./score-lines.ts";
+import { promotionScoreLines, scoreLines } from "./score-lines.ts";
 import { waitLines } from "./wait-lines.ts";
 
 export interface Explained {
@@ -177,5 +177,10 @@ function placementLines(placement: Placement, explained: Explained, paint: Paint
   const why = [paint("bold", `Why ${plain(placement.resource)} is where it is`), ...words];
   const title = paint("bold", `Nodes for ${plain(placement.resource)}, best first`);
   if (scores.length === 0) return [...why, title, "  no node is considered"];
-  return [...why, title, ...scores.flatMap((each) => scoreLines(each, placement, stateOf, paint))];
+  return [
+    ...why,
+    title,
+    ...scores.flatMap((each) => scoreLines(each, placement, stateOf, paint)),
+    ...promotionScoreLines(placement, paint),
+  ];
 }

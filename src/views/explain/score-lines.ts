@@ -29,6 +29,16 @@ export function scoreLines(
     score.score <= -INFINITY_SCORE ? "may not run here" : "",
   ].filter((fact) => fact !== "");
   const note = facts.length === 0 ? "" : `  (${facts.join(", ")})`;
+  return [`  ${plain(node)}  ${formatScore(score.score)}${note}`, ...partLines(score, paint)];
+}
+
+export function promotionScoreLines({ promotion }: Placement, paint: Paint): string[] {
+  if (promotion === undefined) return [];
+  const title = `  for promotion on ${plain(promotion.node)}  ${formatScore(promotion.score)}`;
+  return [title, ...partLines(promotion, paint)];
+}
+
+function partLines(score: NodeScore, paint: Paint): string[] {
   const parts = score.parts.toSorted((a, b) => Math.abs(b.score) - Math.abs(a.score));
   const rows = parts
     .filter((part, index) => part.score !== 0 && !isRepeated(part, parts.slice(0, index)))
@@ -37,5 +47,5 @@ export function scoreLines(
       plain(part.source),
       plain(part.detail ?? ""),
     ]);
-  return [`  ${plain(node)}  ${formatScore(score.score)}${note}`, ...columns(rows, "    ")];
+  return columns(rows, "    ");
 }

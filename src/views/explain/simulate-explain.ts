@@ -4,7 +4,7 @@ import type { NodeReport, SimulatedPlan } from "../../model/reports/simulated-st
 import type { StateOf } from "../../model/text/obstacles.ts";
 import { placementWords } from "../../model/text/placement-words.ts";
 import { type Paint, plain } from "../format/paint.ts";
-import { scoreLines } from "./score-lines.ts";
+import { promotionScoreLines, scoreLines } from "./score-lines.ts";
 import { nodeState } from "./simulate-view.ts";
 import { waitLines } from "./wait-lines.ts";
 
@@ -46,6 +46,7 @@ function placementText(placement: Placement, context: Context): string {
     ...waitLines(actionWaits(plan, (id) => id === resource)),
     ...(scores.length === 0 ? ["  no node is considered"] : []),
     ...scores.flatMap((each) => scoreLines(each, placement, stateOf, paint)),
+    ...promotionScoreLines(placement, paint),
   ].join("\n");
 }
 

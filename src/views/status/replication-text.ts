@@ -1,7 +1,9 @@
+import { countText } from "../../core/count-text.ts";
 import { spanText } from "../../core/span-text.ts";
+import type { Replication } from "../../model/agents/agent-report.ts";
 import type { ResourceReport } from "../../model/reports/status-report.ts";
 
-/** Describes a replica: "following", "synchronous", "lag 16 MiB". A primary shows only its disks. */
+/** Describes a replica: "following", "synchronous", "lag 16 MiB". A primary shows only its disks, and the cost of losing its site. */
 export function replicationNotes({ replication, role }: ResourceReport): string[] {
   if (replication === undefined) return [];
   const { connection, disk, peerDisk } = replication;
@@ -10,7 +12,7 @@ export function replicationNotes({ replication, role }: ResourceReport): string[
     disk && `disk ${disk}`,
     role === "Promoted" && peerDisk && `peer ${peerDisk}`,
   ].flatMap((each) => each || []);
-  if (role === "Promoted") return disks;
+  if (role === "Promoted") return [...disks, ...siteLossNotes(replication)];
   const { state, progress, lagBytes, lagSeconds, isSync, canTakeOver } = replication;
   const lags = [
     ...(lagBytes === undefined ? [] : [sizeText(lagBytes)]),
@@ -23,6 +25,15 @@ export function replicationNotes({ replication, role }: ResourceReport): string[
     ...(lags.length === 0 ? [] : [`lag ${lags.join(" / ")}`]),
     ...(state === "following" && !canTakeOver ? ["cannot take over"] : []),
   ];
+}
+
+function siteLossNotes({ siteLoss }: Replication): string[] {
+  if (siteLoss === undefined || siteLoss.isSafe) return [];
+  const { bytes, transactions } = siteLoss;
+  if (bytes !== undefined) return [`${sizeText(bytes)} of log only at this site`];
+  if (transactions !== undefined)
+    return [`${countText(transactions, "transaction")} only at this site`];
+  return ["no other site is receiving"];
 }
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];

@@ -5,6 +5,7 @@ import { nodeDetail } from "../../health/node-problems.ts";
 import type { Problem } from "../../health/problem.ts";
 import { findProblems } from "../../health/problems.ts";
 import { isGone } from "../../health/report-facts.ts";
+import { isTargeted } from "../../model/definition/node-sites.ts";
 import { isServing } from "../../model/reports/serving-instances.ts";
 import type { NodeReport, NodeState, StatusReport } from "../../model/reports/status-report.ts";
 import { nodeLossWords } from "../../model/text/loss-words.ts";
@@ -90,11 +91,13 @@ function headline(report: StatusReport, problems: readonly Problem[], paint: Pai
 
 /** Says whether the loss of a node would be survived, unless a problem already does. */
 export function forecastLines(
-  { nodeLosses }: StatusReport,
+  { nodeLosses, siteLosses = [] }: StatusReport,
   problems: readonly Problem[],
 ): string[] {
   const isReported = problems.some(({ code }) => code === "FAILOVER_GAP");
-  return nodeLosses === undefined || isReported ? [] : [nodeLossWords(nodeLosses)];
+  return nodeLosses === undefined || isReported
+    ? []
+    : [nodeLossWords([...nodeLosses, ...siteLosses])];
 }
 
 /** The DC, the quorum and the definition version. */
@@ -174,6 +177,7 @@ function nodeRows(report: StatusReport, paint: Paint): string[][] {
     paint("bold", plain(node.name)),
     paint(STATE_STYLE[node.state], node.state),
     [
+      node.site === undefined ? "" : `site ${plain(node.site)}`,
       node.isDc ? "DC" : "",
       node.role === "witness" ? "witness" : "",
       node.votes === 1 ? "" : `${node.votes} votes`,
@@ -187,7 +191,7 @@ function nodeRows(report: StatusReport, paint: Paint): string[][] {
 
 /** Whether an override causes the node's state. The list of overrides then gives the details. */
 function isSetByHand(node: NodeReport, report: StatusReport): boolean {
-  return report.overrides.some((each) => each.kind === node.state && each.target === node.name);
+  return report.overrides.some((each) => each.kind === node.state && isTargeted(each.target, node));
 }
 
 function linkText(node: NodeReport): string {

@@ -1,7 +1,9 @@
 /**
  * Usage: client-program write PROTOCOL HOST NAME PAUSE_MS COUNT   prints each confirmed write as a line of JSON
  *        client-program hog PROTOCOL HOST                         takes every connection that the server offers
+ * HOST is an address, or NAME@DNS_SERVER.
  */
+import { Resolver } from "node:dns/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ConfirmedWrite, now } from "./confirmed-writes.ts";
 import { CLIENTS, type DatabaseClient, type Protocol } from "./wire-clients.ts";
@@ -26,8 +28,24 @@ let writes = 0;
 
 const waitedMs = ({ sentAt }: Session): number => (sentAt === undefined ? 0 : now() - sentAt);
 
+let cached = { address: "", until: 0 };
+
+/** Keeps an answer for its whole TTL, as a caching resolver does. */
+async function resolveHost(): Promise<string | undefined> {
+  const [hostName = "", server] = host.split("@");
+  if (server === undefined) return host;
+  if (now() < cached.until) return cached.address;
+  const resolver = new Resolver({ timeout: 500, tries: 1 });
+  resolver.setServers([server]);
+  const [record] = await resolver.resolve4(hostName, { ttl: true }).catch(() => []);
+  if (record !== undefined) cached = { address: record.address, until: now() + 1_000 * record.ttl };
+  return record?.address;
+}
+
 async function logIn(index = 0): Promise<Session | undefined> {
-  const client = CLIENTS[protocol as Protocol](host, index);
+  const address = await resolveHost();
+  if (address === undefined) return undefined;
+  const client = CLIENTS[protocol as Protocol](address, index);
   const timer = setTimeout(() => client.close(), LOGIN_MS);
   try {
     return { client, server: await client.open(), sentAt: undefined };

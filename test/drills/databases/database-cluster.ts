@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,13 +12,7 @@ import type { Machine } from "../safety/lab-machine.ts";
 import { MachineRoom } from "../safety/machine-room.ts";
 import { failedCheck } from "../safety/recovery.ts";
 import { ADDRESS, fencingSection } from "../safety/safety-definition.ts";
-import {
-  findLostWrites,
-  findReturnedKeys,
-  findTwoPrimaries,
-  longestGapMs,
-  now,
-} from "./confirmed-writes.ts";
+import { longestGapMs, now } from "./confirmed-writes.ts";
 import { DATABASE_FAULTS, type DatabaseFault } from "./database-faults.ts";
 import {
   type DatabaseRound,
@@ -32,11 +25,8 @@ import type { DrilledDatabase } from "./drilled-database.ts";
 import { MARIADB, MYSQL, PACKAGED_MARIADB } from "./drilled-mysql.ts";
 import { PACKAGED_POSTGRESQL, POSTGRESQL } from "./drilled-postgresql.ts";
 import { REDIS } from "./drilled-redis.ts";
+import { RecoveryChecks, WRITE_PAUSE_MS } from "./recovery-checks.ts";
 import { WritingClients } from "./writing-clients.ts";
-
-/** Ends a run that hangs. This is no assertion about speed. */
-const RECOVERY_MS = 180_000;
-const WRITE_PAUSE_MS = 50;
 
 /**
  * A shipped example under faults. One client writes through the address, and one on each node writes to
@@ -47,6 +37,7 @@ export class DatabaseCluster implements DrilledCluster {
   readonly #database: DrilledDatabase;
   readonly #room: MachineRoom;
   readonly #clients: WritingClients;
+  readonly #checks: RecoveryChecks;
   #timer: NodeJS.Timeout | undefined;
 
   /** `edit` changes the example, by default as the DBA needs it. */
@@ -55,6 +46,7 @@ export class DatabaseCluster implements DrilledCluster {
     this.#database = database;
     this.#room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, database, lab)), database);
     this.#clients = new WritingClients(this.#room.lab, database.protocol, WRITE_PAUSE_MS);
+    this.#checks = new RecoveryChecks(this.#room, this.#clients, database);
   }
 
   get nodes(): readonly LabNode[] {
@@ -72,13 +64,13 @@ export class DatabaseCluster implements DrilledCluster {
     room.start();
     const { firstCommand } = this.#database;
     if (firstCommand !== undefined) {
-      await this.#awaitNo(async () => {
+      await this.#checks.awaitNo(async () => {
         const { code, stderr } = await this.nodes[0]!.paceline(...firstCommand);
         return code === 0 ? undefined : stderr;
       });
     }
-    await this.#awaitNo(() => failedCheck(room));
-    await this.#awaitNo(async () => {
+    await this.#checks.awaitNo(() => failedCheck(room));
+    await this.#checks.awaitNo(async () => {
       const admitted = await Promise.all(this.nodes.map(this.#database.admitClients));
       return admitted.includes(false) ? "a server does not admit clients" : undefined;
     });
@@ -88,7 +80,7 @@ export class DatabaseCluster implements DrilledCluster {
         if (isUp) this.#clients.ensure(name, node.namespace, "127.0.0.1");
       }
     }, 100);
-    await this.#awaitNo(() => this.#trouble());
+    await this.#checks.awaitNo(() => this.#trouble());
   }
 
   rounds(count: number, random: Random): DrilledRound[] {
@@ -101,29 +93,29 @@ export class DatabaseCluster implements DrilledCluster {
   /** Lets the DBA work, injects the faults, and waits until every copy is back. Throws on a violation. */
   async play({ work, faults }: DatabaseRound): Promise<Served> {
     const begun = now();
-    this.#room.note(`new round; the primary is on ${this.#writer().name}`);
+    this.#room.note(`new round; the primary is on ${this.#checks.writer().name}`);
     for (const node of this.nodes) this.#database.tidy?.(node);
     const undos: Undo[] = [];
     for (const event of work) undos.push(...(await this.#work(event)));
-    const primary = this.#writer();
+    const primary = this.#checks.writer();
     await Promise.all(faults.map((fault) => this.#inject(fault, primary)));
     const healed = now();
     this.#room.note("the DBA ends the lasting conditions");
-    await this.#awaitNo(async () => {
+    await this.#checks.awaitNo(async () => {
       await Promise.all(undos.map((undo) => undo()));
       return await this.#trouble();
     });
-    if (this.#database.protocol === "mysql") await this.#awaitEqualRows();
+    if (this.#database.protocol === "mysql") await this.#checks.awaitEqualRows(this.nodes);
     const gapMs = Math.round(longestGapMs(this.#clients.confirmed, begun));
     this.#room.note(`recovered; the longest time without a write was ${gapMs} ms`);
-    if (this.#writer() !== primary) this.#room.count("rounds that moved the primary");
+    if (this.#checks.writer() !== primary) this.#room.count("rounds that moved the primary");
     return { served: now() - healed };
   }
 
   /** Removes the primary until another node confirms writes, then waits until every copy is back. */
   async failOver(fault: "power-cut" | "isolation"): Promise<void> {
     const room = this.#room;
-    const primary = this.#writer();
+    const primary = this.#checks.writer();
     room.note(`${fault} of ${primary.name} begins`);
     if (fault === "power-cut") {
       primary.outages = 1;
@@ -131,21 +123,16 @@ export class DatabaseCluster implements DrilledCluster {
     } else {
       room.cut(this, apart([[primary.node], this.nodes.filter((node) => node !== primary.node)]));
     }
-    await this.#awaitNo(async () =>
-      this.#writer() === primary ? "no other node confirms writes" : undefined,
+    await this.#checks.awaitNo(async () =>
+      this.#checks.writer() === primary ? "no other node confirms writes" : undefined,
     );
     primary.outages = 0;
     room.cut(this, []);
-    await this.#awaitNo(() => this.#trouble());
+    await this.#checks.awaitNo(() => this.#trouble());
   }
 
   records(): Evidence {
-    const tails = ["-name", "*.log", "-type", "f", "-exec", "tail", "-vn", "3000", "{}", "+"];
-    const logs = this.nodes.map(({ name, host }) => [
-      `${name}-server.log`,
-      spawnSync("find", [host!.pathOf("/var"), ...tails], { encoding: "utf8" }).stdout,
-    ]);
-    return { ...Object.fromEntries(logs), faults: this.#room.journal.join("\n") };
+    return this.#checks.records();
   }
 
   close(): void {
@@ -153,15 +140,10 @@ export class DatabaseCluster implements DrilledCluster {
     this.#room.close();
   }
 
-  #writer(): Machine {
-    const last = ({ name }: Machine): number => this.#clients.latest.get(name)?.sentAt ?? 0;
-    return this.#room.machines.reduce((a, b) => (last(b) > last(a) ? b : a));
-  }
-
   /** Returns the undo of a condition. */
   async #work({ name, target, ms, seed }: DbaEvent): Promise<Undo[]> {
     const room = this.#room;
-    const primary = this.#writer();
+    const primary = this.#checks.writer();
     const [replica, other] = room.machines.filter((each) => each !== primary);
     const machine = { primary, replica, "other replica": other }[target]!;
     const lasts = ms === undefined;
@@ -169,8 +151,8 @@ export class DatabaseCluster implements DrilledCluster {
     const context = {
       ...{ room, clients: this.#clients, machine, primary, lasts },
       random: new SeededRandom(seed),
-      awaitNo: this.#awaitNo.bind(this),
-      awaitRecovery: () => this.#awaitNo(() => this.#trouble()),
+      awaitNo: this.#checks.awaitNo.bind(this.#checks),
+      awaitRecovery: () => this.#checks.awaitNo(() => this.#trouble()),
     };
     const { changes, conditions } = dbaOf(this.#kind);
     await changes[name]?.run(context);
@@ -190,7 +172,7 @@ export class DatabaseCluster implements DrilledCluster {
     const room = this.#room;
     await sleep(afterMs);
     const [replica, other] = room.machines.filter((each) => each !== primary);
-    const writer = this.#writer();
+    const writer = this.#checks.writer();
     const machine = { primary, replica, "other replica": other, writer }[target]!;
     room.count("faults");
     room.count(`faults, ${name}`);
@@ -213,55 +195,10 @@ export class DatabaseCluster implements DrilledCluster {
     room.note(`${name} of ${machine.name} ends`);
   }
 
-  async #awaitNo(findTrouble: () => Promise<string | undefined>): Promise<void> {
-    const deadline = now() + RECOVERY_MS;
-    let previous: string | undefined;
-    for (let trouble = await findTrouble(); trouble !== undefined; trouble = await findTrouble()) {
-      const summary = trouble.match(/✗.*/g)?.join(" ") ?? trouble;
-      if (summary !== previous) this.#room.note(`  ${summary}`);
-      previous = summary;
-      if (now() > deadline) {
-        const { stdout } = await this.#writer().node.paceline("status");
-        throw new Error(`no recovery: ${trouble}\n${stdout}`);
-      }
-      await sleep(trouble.includes("--check") ? 1_500 : 500);
-    }
-  }
-
-  /** Equal GTIDs do not prove equal rows. Unconfirmed rows must be on all copies, or on none. */
-  async #awaitEqualRows(): Promise<void> {
-    const read = () => Promise.all(this.nodes.map(this.#database.keys));
-    const all = new Set((await read()).flatMap((keys) => [...keys]));
-    await this.#awaitNo(async () => {
-      const copies = await read();
-      const key = [...all].find((each) => copies.some((keys) => !keys.has(each)));
-      return key && `the row ${key} is not on every copy`;
-    });
-  }
-
   /** Describes why the cluster has not recovered yet. Throws if it has broken a guarantee. */
   async #trouble(): Promise<string | undefined> {
-    const { confirmed, latest, removals } = this.#clients;
-    const primaries = this.#database.hasOnePrimary ? findTwoPrimaries(confirmed) : undefined;
-    if (primaries !== undefined) throw new Error(`two primaries confirmed writes: ${primaries}`);
-    const since = now();
-    await sleep(10 * WRITE_PAUSE_MS);
-    const marker = latest.get("address");
-    if (marker === undefined || marker.sentAt < since) return "the address confirms no writes";
-    if (latest.get(this.#writer().name)?.server !== marker.server) return "no local client writes";
-    // A copy that has the marker must have every write that was confirmed before the marker was sent.
-    const earlier = confirmed.filter(
-      ({ key, confirmedAt }) => confirmedAt < marker.sentAt && !removals.has(key),
-    );
-    let behind: string | undefined;
-    for (const node of this.nodes) {
-      const keys = await this.#database.keys(node);
-      const lost = findLostWrites(earlier, keys) ?? findReturnedKeys(removals, keys);
-      if (!keys.has(marker.key)) behind = `${node.name} does not follow`;
-      else if (lost !== undefined) throw new Error(`${node.name} has lost ${lost}`);
-    }
     // Status correctly reports repeated kills for minutes after the last one.
-    return behind ?? (await failedCheck(this.#room, "FLAPPING"));
+    return (await this.#checks.trouble(this.nodes)) ?? (await failedCheck(this.#room, "FLAPPING"));
   }
 }
 

@@ -59,6 +59,7 @@ export class Machine {
   /** The last time at which no daemon was running. */
   daemonDownAt = 0;
   onHalt: (() => void) | undefined;
+  onBoot: (() => void) | undefined;
   readonly #installation: Installation | undefined;
   readonly #watchdog: number;
   #fedAt: number | undefined;
@@ -137,6 +138,7 @@ export class Machine {
     this.#installation?.boot?.(this.node.host!);
     writeFileSync(join(this.node.host!.pathOf(BOOT_ID_DIRECTORY), "boot_id"), `${randomUUID()}\n`);
     ip("-n", this.node.namespace, "link", "set", "eth0", "up");
+    this.onBoot?.();
   }
 
   #readWatchdog(): string {

@@ -40,6 +40,8 @@ export class ModelledDatabase implements Surroundings {
   clientsArePaused = false;
   /** Each call reads them anew. */
   settings: Omit<InstanceSettings, "self">;
+  /** In the order of the nodes. */
+  sites: readonly string[] = [];
   now = 0;
   promotions = 0;
   lastConfirmed: Entry | undefined;
@@ -94,8 +96,9 @@ export class ModelledDatabase implements Surroundings {
   }
 
   view(record = "db", attribute = "paceline-peer-db"): RecordAnswer {
-    const nodes = this.nodes.map(({ name, attributes }) => ({
+    const nodes = this.nodes.map(({ name, attributes }, index) => ({
       name,
+      ...(this.sites[index] !== undefined && { site: this.sites[index] }),
       addresses: [],
       isOnline: true,
       value: attributes[attribute] ?? "",

@@ -210,6 +210,7 @@ export class ModelledNode {
         (this.server?.allowed ?? []).every((each) => copies.includes(each)),
       isEnforced: (confirmers) => String(this.server?.enforced) === String(confirmers),
       selectCurrent: (copies) => copies.filter(isCurrent),
+      measureLag: (copies) => (copies.some(isCurrent) ? 0 : undefined),
       haveFlushed: (copies, position) =>
         copies.every((each) => flushedBy(each) >= indexOf(position)),
       checkpoint: (tag) =>

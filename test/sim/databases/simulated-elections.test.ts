@@ -74,17 +74,19 @@ const EVENT_KINDS: Record<string, Event> = {
 };
 
 test.each([
-  [2, "continue"],
-  [3, "wait"],
-  [3, "continue"],
-  [5, "wait"],
+  [2, "continue", []],
+  [3, "wait", []],
+  [3, "continue", []],
+  [5, "wait", []],
+  [4, "wait", ["east", "east", "west", "west"]],
 ] as const)(
-  "%i nodes with without-replica: %s lose no commit in 500 elections",
-  (size, withoutReplica) => {
+  "%i nodes with without-replica: %s and the sites %j lose no commit in 500 elections",
+  (size, withoutReplica, sites) => {
     const events = Object.values(EVENT_KINDS);
     let promotions = 0;
     for (let seed = 1; seed <= SEEDS; seed++) {
       const db = new ModelledDatabase(seed, size, withoutReplica);
+      db.sites = sites;
       const pick = <T>(list: readonly T[]) => list[db.random.below(list.length)]!;
       expect(recovers(db), `the first start with seed ${seed}`).toBe(true);
       db.promotions = 0;

@@ -1,0 +1,35 @@
+import { bestPlaced, MEMBERS_MAX } from "../../model/agents/confirming-site.ts";
+import type { Definition } from "../../model/definition/definition.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { plainValue } from "../../model/definition/plain-value.ts";
+import { resolvedPrimitives } from "../../model/definition/resolved-primitives.ts";
+import type { Plan } from "../../model/reports/plan.ts";
+
+export interface DefinedDatabase {
+  readonly id: string;
+  readonly primary: string;
+  readonly confirmers: readonly string[];
+  readonly needsReplica: boolean;
+}
+
+const AGENTS = ["postgresql", "mysql"];
+
+/** What the agents of synchronous databases would report in a settled cluster. */
+export function definedDatabases({ policy, nodes }: Definition, plan: Plan): DefinedDatabase[] {
+  return resolvedPrimitives(policy).flatMap(({ id, agent, params }) => {
+    const param = (name: string): string => plainValue(params, name) ?? "";
+    if (agent.provider !== "paceline" || !AGENTS.includes(agent.type)) return [];
+    const instances = plan.placements.filter(({ resource }) => resourceIdOf(resource) === id);
+    const primary = instances.find(({ current }) => current.role === "Promoted")?.current.nodes[0];
+    if (primary === undefined || param("durability") === "async") return [];
+    const excluded = [primary, ...param("never_confirm").split(/\s+/)];
+    const replicas = nodes
+      .filter(({ name }) => instances.some(({ current }) => current.nodes.includes(name)))
+      .flatMap(({ name }) => (excluded.includes(name) ? [] : name));
+    const confirmers = bestPlaced(replicas, nodes, primary, param("confirm_at"));
+    return {
+      ...{ id, primary, confirmers: confirmers.slice(0, MEMBERS_MAX) },
+      needsReplica: param("without_replica") !== "continue",
+    };
+  });
+}
