@@ -45,15 +45,14 @@ export function primarySteps(
   return {
     retainLog: (nodes) => maintainSlots(server, nodes).catch(() => undefined),
     admitReplicas: (password) => succeeds(() => createRole(server, password)),
-    allow: (confirmers) =>
-      succeeds(() =>
-        setRole(
-          host,
-          "primary",
-          `synchronous_standby_names = '${standbyNames(confirmers)}'`,
-          ...awaitedSlots(host, confirmers),
-        ),
-      ),
+    async allow(confirmers) {
+      const names = standbyNames(confirmers);
+      const lines = [`synchronous_standby_names = '${names}'`, ...awaitedSlots(host, confirmers)];
+      if (!(await succeeds(() => setRole(host, "primary", ...lines)))) return false;
+      const isNew = server.primary?.standbyNames !== names;
+      if (isNew && confirmers !== "alone" && confirmers.length > 0) await provokeReply(server);
+      return true;
+    },
     isAllowed: (confirmers) =>
       server.primary?.standbyNames === standbyNames(confirmers) &&
       awaitedSlots(host, confirmers).every((line) => host.files.lines("role.conf").includes(line)),
@@ -154,4 +153,14 @@ async function createRole(server: ServerObserver, password: string): Promise<voi
     "COMMIT",
   ];
   await server.sql(statements, 10_000);
+}
+
+/**
+ * Waiting commits are released only when a standby replies, and one that already has them is silent for up to
+ * 5 s. An empty transaction gives it something to reply to, and does not wait itself.
+ */
+async function provokeReply(server: ServerObserver): Promise<void> {
+  await succeeds(() =>
+    server.sql(["SELECT set_config('synchronous_commit', 'off', true), txid_current()"]),
+  );
 }
