@@ -65,6 +65,28 @@ for (const engine of ENGINES) {
       await db.verify("restarted", replicas);
     });
 
+    test("repeats lost acknowledgements, but only for what a member has received", async () => {
+      const db = new MysqlLab(engine);
+      const primary = await db.start();
+      const pid = db.serverPid(primary);
+      const write = (prefix: string) =>
+        Array.from({ length: 8 }, (_, index) =>
+          tryAsRoot(primary, [`INSERT INTO shop.written VALUES ('${prefix}${index}')`], TEST_MS),
+        );
+      // Replicas still receive, and still answer the primary's queries.
+      const unblock = await db.block(primary, "input", "tcp dport 3306 tcp flags & psh == psh");
+      expect(await Promise.all(write("received"))).not.toContain(undefined);
+      await unblock();
+      expect(await db.verify("repeated")).toBe(primary);
+      expect(db.serverPid(primary)).toBe(pid);
+
+      await db.block(primary, "output", "tcp sport 3306");
+      const waiting = write("unsent");
+      await db.problem(primary, "commits wait, because no replica");
+      process.kill(pid!, "SIGKILL");
+      expect(new Set(await Promise.all(waiting))).toEqual(new Set([undefined]));
+    });
+
     test("confirms no waiting commit when it stops a primary", async () => {
       const db = new MysqlLab(engine);
       const primary = await db.start();

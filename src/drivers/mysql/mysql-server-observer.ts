@@ -186,11 +186,12 @@ export class ServerObserver extends LocalServer {
   }
 
   /** Whether a member has every transaction, so that any commit that still waits has lost its acknowledgement. */
-  hasLostAcknowledgement({ semiSync, logged }: PrimaryFacts): boolean {
-    const { gtids } = this.dialect;
-    return (
-      semiSync.isWaiting && this.confirmingReplicas.some(({ kept }) => gtids.reaches(kept, logged))
-    );
+  hasLostAcknowledgement(facts: PrimaryFacts): boolean {
+    return facts.semiSync.isWaiting && this.completeReplicas(facts).length > 0;
+  }
+
+  completeReplicas({ logged }: PrimaryFacts): ReplicaView[] {
+    return this.confirmingReplicas.filter(({ kept }) => this.dialect.gtids.reaches(kept, logged));
   }
 
   /** Waiting for absent replicas is no failure. These states, however, do not end when a replica returns. */

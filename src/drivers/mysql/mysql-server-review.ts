@@ -1,15 +1,17 @@
 /* Checks the premises of the guarantee in every monitor, and restores those that it can. */
+
 import { errorText } from "../../core/error-text.ts";
 import type { Millis } from "../../core/units.ts";
 import { joinMessages } from "../../model/agents/agent-report.ts";
 import type { ServerReview } from "../../replication/replication-steps.ts";
 import { announce } from "../common/agent-notices.ts";
 import { databaseName } from "../common/database-addresses.ts";
-import { holdsWithin } from "../common/driver-attempts.ts";
+import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
 import { serveCopies } from "./backup-donor.ts";
 import { reviewAccess } from "./client-access.ts";
 import { doCommitsWait, lastAllowed, makeCommitsWait } from "./confirming-replicas.ts";
 import { applyParameters } from "./defined-parameters.ts";
+import { repeatAcknowledgement } from "./lost-acknowledgements.ts";
 import {
   POLL_MS,
   RECENT_MS,
@@ -114,7 +116,6 @@ async function canConfirm(server: ServerObserver): Promise<boolean> {
   });
 }
 
-/** One more write also releases a commit whose acknowledgement was lost. */
 async function reviewWrites(server: ServerObserver, facts: PrimaryFacts): Promise<ServerReview> {
   const { host, dialect, variables } = server;
   const { probe } = server.resident;
@@ -123,6 +124,7 @@ async function reviewWrites(server: ServerObserver, facts: PrimaryFacts): Promis
   // A write that no replica can receive would only make this copy diverge.
   const canCommit = lastAllowed(server) === "alone" || server.confirmingReplicas.length > 0;
   const isLost = server.hasLostAcknowledgement(facts);
+  if (isLost) await succeeds(() => repeatAcknowledgement(server, facts));
   if (canCommit && !facts.locks.probe && (probe.ageMs > PROBE_PAUSE_MS || isLost))
     await probe.write(server, 0);
   const see = `see SHOW PROCESSLIST and ${server.launch.log}`;

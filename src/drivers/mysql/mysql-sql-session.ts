@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import { type Connection, type ConnectionOptions, createConnection, escape as quote } from "mysql2";
 import type { Millis } from "../../core/units.ts";
 
@@ -67,6 +68,8 @@ export class SqlSession {
 
   close(cause: Error = this.#ended()): void {
     if (this.#isOpen) this.#connection.destroy();
+    // mysql2 would let it connect minutes later and hang up, which counts against max_connect_errors.
+    if (this.#socket.connecting) this.#socket.destroy();
     this.#isOpen = false;
     for (const fail of this.#pending) fail(cause);
   }
@@ -75,6 +78,21 @@ export class SqlSession {
   quit(): void {
     if (this.#isOpen) this.#connection.end();
     this.#isOpen = false;
+  }
+
+  /** Sends a command that mysql2 cannot follow, and ignores the answer until the server ends the session. */
+  async endWith(command: Buffer, timeoutMs: Millis): Promise<void> {
+    const header = Buffer.alloc(4);
+    header.writeUIntLE(command.length, 0, 3);
+    await this.#await(timeoutMs, (done) => {
+      this.#socket.removeAllListeners("data").resume();
+      this.#socket.prependOnceListener("end", () => done(null));
+      this.#socket.write(Buffer.concat([header, command]));
+    });
+  }
+
+  get #socket(): Socket {
+    return (this.#connection as Connection & { readonly stream: Socket }).stream;
   }
 
   #ended(): Error {

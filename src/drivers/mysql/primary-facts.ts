@@ -5,7 +5,7 @@ import type { History } from "./gtid-position.ts";
 import { type Histories, type LocalServer, readHistories } from "./local-server.ts";
 import type { SqlSession } from "./mysql-sql-session.ts";
 import { type PeerAddress, PeerPoll } from "./peer-sessions.ts";
-import { readReplicaStatus } from "./replica-status.ts";
+import { type LogPlace, readReplicaStatus } from "./replica-status.ts";
 import { isConfirmingUser, listConfirmingUsers } from "./replication-accounts.ts";
 
 /** User-level locks, which show in every session and end with their holder's. */
@@ -46,6 +46,7 @@ export interface ReplicaView {
   /** The GTIDs that it keeps in any case. A replica that does not confirm may discard its relay log. */
   readonly kept: History;
   readonly received: History;
+  readonly receivedUpTo: LogPlace;
 }
 
 const IS_READER = "command LIKE 'Binlog Dump%'";
@@ -140,5 +141,11 @@ async function readReplica(
   const { applied } = await readHistories(session, server.dialect);
   const received = `${applied},${status.received}`;
   const isConfirming = isConfirmingUser(status.user);
-  return { id, isConfirming, received, kept: isConfirming ? received : applied };
+  return {
+    id,
+    isConfirming,
+    received,
+    receivedUpTo: status.receivedUpTo,
+    kept: isConfirming ? received : applied,
+  };
 }

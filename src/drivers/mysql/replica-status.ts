@@ -1,6 +1,11 @@
 import type { History } from "./gtid-position.ts";
 import type { SqlSession } from "./mysql-sql-session.ts";
 
+export interface LogPlace {
+  readonly file: string;
+  readonly offset: number;
+}
+
 /** The default channel of `SHOW REPLICA STATUS`. */
 export interface ReplicaStatus {
   readonly user: string;
@@ -16,6 +21,8 @@ export interface ReplicaStatus {
   readonly delaySeconds: number;
   /** The complete transactions that have reached the relay log. */
   readonly received: History;
+  /** The end of the relay log, as a place in the source's binary log. */
+  readonly receivedUpTo: LogPlace;
   readonly lagBytes: number;
   /** The name of a filter that is in force. */
   readonly filter: string | undefined;
@@ -47,6 +54,10 @@ export async function readReplicaStatus(session: SqlSession): Promise<ReplicaSta
     applierError: column("Last_SQL_Error"),
     delaySeconds: Number(column("SQL_Delay")),
     received: column("Gtid_IO_Pos") || column("Retrieved_Gtid_Set"),
+    receivedUpTo: {
+      file: column("Source_Log_File"),
+      offset: Number(column("Read_Source_Log_Pos")),
+    },
     lagBytes: isSameFile ? Math.max(0, distance) : Number(column("Relay_Log_Space")),
     filter: [...columns].find(
       ([name, value]) => /^Replicate_\w+(DB|Table)$/.test(name) && value,
