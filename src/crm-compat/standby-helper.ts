@@ -1,12 +1,13 @@
 import { isTrue } from "../core/written-boolean.ts";
 import { overrideId } from "../model/cluster/override-id.ts";
-import { isTargeted } from "../model/definition/node-sites.ts";
+import { isTargeted, siteOf, siteTarget } from "../model/definition/node-sites.ts";
 import {
   authorOf,
   type Helper,
   type HelperContext,
   localNode,
   noSuch,
+  unsupported,
   usage,
 } from "./helper-context.ts";
 import { type OptionTable, parseOptions } from "./helper-options.ts";
@@ -66,6 +67,12 @@ export async function answerStandby(
   } else if (isTrue(value)) {
     const override = { id, kind: "standby", target: node, author: authorOf(context) } as const;
     await context.ask({ method: "override-set", override });
-  } else await context.ask({ method: "override-remove", ids: [id] });
+  } else {
+    await context.ask({ method: "override-remove", ids: [id] });
+    const { overrides, nodes } = await context.ask({ method: "status" });
+    const site = siteOf(nodes, node);
+    if (site !== undefined && overrides.some(({ target }) => target === siteTarget(site)))
+      throw unsupported(`ending the standby of site ${site} for one node`);
+  }
   return 0;
 }

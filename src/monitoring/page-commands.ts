@@ -1,6 +1,7 @@
 import { type Fields, isFields } from "../core/json-fields.ts";
 import type { OverrideKind } from "../model/cluster/cib.ts";
 import { overrideId } from "../model/cluster/override-id.ts";
+import { sitesOf, siteTarget } from "../model/definition/node-sites.ts";
 import type { ControlFailure, ManualChange } from "../model/reports/control.ts";
 import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
 
@@ -18,7 +19,7 @@ type PageAction = (typeof ACTIONS)[number];
 
 export interface PageCommand {
   readonly action: PageAction;
-  /** A node, or a resource of the top level. */
+  /** A node, `site:NAME`, or a resource of the top level. */
   readonly target: string;
   /** The destination of a move. */
   readonly node?: string;
@@ -104,12 +105,23 @@ export function pageOffers(report: StatusReport): Offer[] {
     isSet(target, "maintenance", "unmanage")
       ? { words: "end maintenance", action: "ready" }
       : { words: "start maintenance: it is left as it is", action: "maintenance" };
-  const ofNodes = movePlaces(report).map((target): Offer => {
-    const standby: Offer["choices"][number] = isSet(target, "standby")
+  const standby = (target: string): Offer["choices"][number] =>
+    isSet(target, "standby")
       ? { words: "end standby", action: "online" }
       : { words: "put in standby: all resources move away", action: "standby" };
-    return { label: `node ${target}`, target, choices: [standby, maintenance(target)] };
-  });
+  const ofNodes = movePlaces(report).map(
+    (target): Offer => ({
+      label: `node ${target}`,
+      target,
+      choices: [standby(target), maintenance(target)],
+    }),
+  );
+  const ofSites = sitesOf(report.nodes.filter(({ role }) => role !== "witness")).map(
+    (site): Offer => {
+      const target = siteTarget(site);
+      return { label: `site ${site}`, target, choices: [standby(target)] };
+    },
+  );
   const tops = new Map(resources.filter(({ orphan }) => !orphan).map((row) => [topOf(row), row]));
   const ofResources = [...tops].map(([target, row]): Offer => {
     const isMovable = row.clone === null || row.promotable;
@@ -125,7 +137,7 @@ export function pageOffers(report: StatusReport): Offer[] {
       ],
     };
   });
-  return [...ofNodes, ...ofResources];
+  return [...ofSites, ...ofNodes, ...ofResources];
 }
 
 /** The id of the enclosing clone or group, or else of the resource itself. */

@@ -27,7 +27,6 @@ import { findFailbacks, waitingAt } from "./placement/failback-waits.ts";
 import { applyInterfaceFaults } from "./placement/interface-faults.ts";
 import { applyHealth, applyNodeCriteria, unpackLocation } from "./placement/location.ts";
 import { sortByAssignment } from "./placement/resource-order.ts";
-import { applySameSite } from "./placement/site-scores.ts";
 import { unpackTicket } from "./placement/tickets.ts";
 import { ORDER } from "./state/action-flags.ts";
 import { orderActions, resourceAction } from "./state/action-index.ts";
@@ -128,7 +127,6 @@ function* constrain(ws: WorkingSet): Work {
   applyInterfaceFaults(ws);
   yield ws.resources.length;
   yield* forEach(ws.resources, 2, (resource) => addInternalConstraints(ws, resource));
-  applySameSite(ws);
 }
 
 /** Creates the actions that the history requires regardless of placement. */

@@ -1,6 +1,6 @@
 /* A running primary changes its members, its durability and the floor (rule 2). */
 import type { DatabaseInstance } from "./database-instance.ts";
-import type { Confirmers, CopyId, DatabaseRecord } from "./database-record.ts";
+import { type Confirmers, type CopyId, type DatabaseRecord, nodeOf } from "./database-record.ts";
 import { eligibleMembers, preferredMembers, recordedConfirmers } from "./member-choice.ts";
 import { type Procedure, step, within } from "./replication-steps.ts";
 import { isHeldForFork } from "./vote-count.ts";
@@ -87,7 +87,9 @@ function* chooseMembers(
     yield* step("forget", "without-replica");
     const slow = yield* db.nodesReporting("voting=slow", "voting=stuck");
     const stuck = slow.length === 0 ? [] : yield* db.nodesReporting("voting=stuck");
-    return preferredMembers(db.group, db.settings, current, { stuck, slow });
+    const wanted = preferredMembers(db.group, db.settings, current, { stuck, slow });
+    const prompt = current.filter((each) => !slow.includes(nodeOf(each)));
+    return yield* withOverlap(db, wanted, prompt);
   }
   if (!(yield* step("hasLasted", "without-replica", WITHOUT_REPLICA_MS))) return db.record.members;
   if (!needsReplica) return [];
@@ -97,6 +99,21 @@ function* chooseMembers(
       "commits wait, because no replica can confirm them | bring a replica back, or allow commits on one node with without-replica: continue",
   });
   return db.record.members;
+}
+
+/** When the members move to another site, one stays until its successor confirms, so that commits do not stop. */
+function* withOverlap(
+  db: DatabaseInstance,
+  wanted: readonly CopyId[],
+  prompt: readonly CopyId[],
+): Procedure<readonly CopyId[]> {
+  const { members, mode } = db.record;
+  const staying = members.find((each) => prompt.includes(each));
+  if (mode !== "sync" || staying === undefined || wanted.includes(staying)) return wanted;
+  const confirming = yield* db.nodesReporting("sync=yes");
+  const joined = wanted.filter((each) => members.includes(each));
+  if (joined.some((each) => confirming.includes(nodeOf(each)))) return wanted;
+  return [staying, joined[0] ?? wanted[0]!];
 }
 
 function* changeMembers(db: DatabaseInstance, members: readonly CopyId[]): Procedure {

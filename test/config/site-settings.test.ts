@@ -105,3 +105,23 @@ test("a site without a data node needs no address, and can still probe it", () =
     result: { value: "10.1.0.100/24" },
   });
 });
+
+test("the read address may differ by site, and the server learns the local one", () => {
+  const { policy } = siteDefinition(
+    database(
+      "read-address: { east: 10.1.0.101/24, west: 10.2.0.101/24 }, nic: eth1, parameters: { work_mem: 8MB }",
+    ),
+  );
+  const read = (resource: string, name: string) =>
+    readSetting(policy, { method: "setting", section: "params", resource, name }, "west");
+  expect([
+    read("db-read-ip", "ip"),
+    read("db-read-ip", "nic"),
+    read("db-server", "read_address"),
+    read("db-server", "parameters"),
+  ]).toMatchObject(
+    ["10.2.0.101/24", "eth1", "10.2.0.101/24", '{"work_mem":"8MB"}'].map((value) => ({
+      result: { value },
+    })),
+  );
+});

@@ -65,6 +65,13 @@ test.each([
     THREE_SITES,
     { east: "CONFIRMATION" },
   ],
+  [
+    "no successor elsewhere",
+    "db: { postgresql: { never-promote: [node3, node4] } }",
+    "",
+    THREE_SITES,
+    { east: "PROMOTION" },
+  ],
   ["one node at the other site", DB, "", "east east west office* cloud*", { east: "AGENT" }],
 ])(
   "with %s, the forecast names the sites that must not fail",
@@ -121,6 +128,20 @@ describe("placement", () => {
     const resources = `web: { agent: dummy, prefer: [node1, node3] }, ${ids.map((id) => `${id}: { agent: dummy }`)}`;
     const rest = `constraints: { colocation: [${ids.map((id) => `{ resource: ${id}, with: web }`)}] }`;
     expect(new Set(nodesIn(planWithout(resources, ["node1"], rest)))).toEqual(new Set(["node3"]));
+  });
+
+  test("the sites of dependents move neither a resource nor a clone", () => {
+    const others = ["b", "c", "d"];
+    const resources = others.map((id) => `${id}: { agent: dummy, prefer: [node2] }`);
+    const rest = (score: string, target: string) =>
+      `constraints: { colocation: [${others.map((id) => `{ resource: ${id}, with: ${target}, score: ${score} }`)}] }`;
+    expect(
+      nodesIn(worldOf(`a: { agent: dummy }, ${resources}`, rest("-INFINITY", "a")).plan)[0],
+    ).toBe("node1");
+    const clone = `${WEB}, webs: { clone: web, meta: { clone-max: 2 } }, ${resources}`;
+    expect(new Set(nodesIn(worldOf(clone, rest("INFINITY", "webs")).plan))).toEqual(
+      new Set(["node2", "node3"]),
+    );
   });
 
   test("the site does not lift a ban", () => {

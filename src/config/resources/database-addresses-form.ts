@@ -6,6 +6,7 @@ import { listedAddresses } from "../../model/definition/vip-addresses.ts";
 import { formatIp, parseIp } from "../../model/network/ip-literal.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { readMap } from "../values/value-readers.ts";
+import type { Span } from "../yaml/source-text.ts";
 import {
   entryOf,
   generatedEntry,
@@ -33,44 +34,58 @@ export function writtenNodes(root: YamlMap): WrittenNode[] {
   );
 }
 
-/** `given` has `ip` and `nic`. A value by site becomes a set with a rule for each site. */
-export function addressParams(
-  context: LoadContext,
+/** The keys of the agents' parameters that may have a value for each site. */
+const BY_SITE = ["ip", "nic", "read_address"];
+
+export interface WrittenNodes {
+  readonly data: readonly WrittenNode[];
+  readonly all: readonly WrittenNode[];
+}
+
+/** Parameters with a value by site become sets with a rule for each site. */
+export function paramSets(
   given: readonly YamlEntry[],
-  { data, all }: { readonly data: readonly WrittenNode[]; readonly all: readonly WrittenNode[] },
-  label: string,
+  { data, all }: WrittenNodes,
+  span: Span,
 ): YamlValue {
-  const { span } = given[0]!.value;
   const map = (entries: readonly YamlEntry[]): YamlMap =>
     withEntries(generatedMap({}, span), entries);
-  const bySite = given.flatMap(({ key, value }) => (value.kind === "map" ? { key, value } : []));
+  const bySite = given.filter(({ key, value }) => BY_SITE.includes(key) && value.kind === "map");
   if (bySite.length === 0) return map(given);
+  const setOf = (fields: Record<string, string>, values: readonly YamlEntry[]): YamlMap =>
+    withEntries(generatedMap(fields, span), [generatedEntry("values", map(values), span)]);
+  const valuesAt = (site?: string): YamlEntry[] =>
+    bySite.flatMap((entry) => atSite(entry, site) ?? []);
   const sites = sitesOf(data);
-  for (const { key, value } of bySite)
-    checkSites(context, value, sites, `${key === "ip" ? "an address" : key} of ${label}`);
-  const setOf = (site: string, fields: Record<string, string>): YamlMap => {
-    const values = given.flatMap((entry) => atSite(entry, site) ?? []);
-    return withEntries(generatedMap(fields, span), [generatedEntry("values", map(values), span)]);
-  };
-  const items = sites.map((site) => setOf(site, { rule: `${SITE_ATTRIBUTE} string:eq ${site}` }));
-  // The address is probed at sites without a data node too, and a probe needs some value.
-  if (sites.length > 0 && sitesOf(all).length > sites.length)
-    items.push(setOf(sites[0]!, { score: "-1" }));
+  // The resource is probed at sites without a data node too, and a probe needs some value.
+  const common = [
+    ...given.filter((entry) => !bySite.includes(entry)),
+    ...(sitesOf(all).length > sites.length ? valuesAt(sites[0]) : []),
+  ];
+  const items = [
+    ...(common.length === 0 ? [] : [setOf({ score: "-1" }, common)]),
+    ...sites.map((site) => setOf({ rule: `${SITE_ATTRIBUTE} string:eq ${site}` }, valuesAt(site))),
+  ];
   return { kind: "list", items, span, weight: 1 };
 }
 
-function checkSites(
+/** A value by site needs an entry for each site with a data node. */
+export function checkSiteEntries(
   context: LoadContext,
-  map: YamlMap,
-  sites: readonly string[],
-  by: string,
+  given: readonly YamlEntry[],
+  data: readonly WrittenNode[],
+  label: string,
 ): void {
-  for (const { key: name, keySpan: span } of map.entries)
-    context.references.push({ kind: "site", name, span, by });
-  const missing = sites.find((site) => entryOf(map, site) === undefined);
-  if (missing === undefined && map.entries.length > 0) return;
-  const message = `${by} has no entry${missing === undefined ? "" : ` for site ${missing}`}`;
-  context.report.error("NO_SITE", map.span, message, "add one for each site with a data node");
+  for (const { key, value: map } of new Set(given)) {
+    if (map.kind !== "map") continue;
+    const by = `${key === "ip" ? "an address" : key} of ${label}`;
+    for (const { key: name, keySpan: span } of map.entries)
+      context.references.push({ kind: "site", name, span, by });
+    const missing = sitesOf(data).find((site) => entryOf(map, site) === undefined);
+    if (missing === undefined && map.entries.length > 0) continue;
+    const message = `${by} has no entry${missing === undefined ? "" : ` for site ${missing}`}`;
+    context.report.error("NO_SITE", map.span, message, "add one for each site with a data node");
+  }
 }
 
 function atSite(entry: YamlEntry, site = ""): YamlEntry | undefined {

@@ -13,7 +13,8 @@ import {
 } from "../yaml/tree-building.ts";
 import type { YamlEntry, YamlMap, YamlValue } from "../yaml/yaml-tree.ts";
 import {
-  addressParams,
+  checkSiteEntries,
+  paramSets,
   providerParams,
   type WrittenNode,
   writtenNodes,
@@ -89,10 +90,11 @@ function expand(
     const own = given === undefined ? [] : [generatedEntry("params", given, span)];
     return generatedEntry(`${id}-${name}`, map({ agent }, ...own, ...more), span);
   };
+  checkSiteEntries(context, [...address, ...readAddress], data, id);
+  const sets = (given: YamlEntry[]) =>
+    given.length === 0 ? undefined : paramSets(given, { data, all: full }, span);
   const vip = (name: string, given: YamlEntry[]) =>
-    given.length === 0
-      ? []
-      : [primitive(name, "vip", addressParams(context, given, { data, all: full }, id))];
+    given.length === 0 ? [] : [primitive(name, "vip", sets(given))];
   const follower = (given: YamlEntry) =>
     primitive(
       "provider",
@@ -111,12 +113,7 @@ function expand(
   const clone = map({ clone: `${id}-server` }, overridden("meta", meta), ...common);
   const operations = overridden("operations", engine.operations);
   const parts = [
-    primitive(
-      "server",
-      `ocf:paceline:${engine.name}`,
-      params.length === 0 ? undefined : map({}, ...params),
-      operations,
-    ),
+    primitive("server", `ocf:paceline:${engine.name}`, sets(params), operations),
     ...vip("ip", address),
     ...vip("read-ip", readAddress),
     ...(provider === undefined ? [] : [follower(provider)]),

@@ -1,7 +1,9 @@
 import { bestPlaced, MEMBERS_MAX } from "../../model/agents/confirming-site.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { resolvedPrimitives } from "../../model/definition/resolved-primitives.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 
@@ -14,11 +16,27 @@ export interface DefinedDatabase {
 
 const AGENTS = ["postgresql", "mysql"];
 
+function serversIn(policy: PolicyDefinition): { id: string; param: (name: string) => string }[] {
+  return resolvedPrimitives(policy)
+    .filter(({ agent }) => agent.provider === "paceline" && AGENTS.includes(agent.type))
+    .map(({ id, params }) => ({ id, param: (name) => plainValue(params, name) ?? "" }));
+}
+
+/** Adds the promotion scores that the agents would set on the nodes in `never_promote`. */
+export function withVetoes(policy: PolicyDefinition, status: ClusterStatus): ClusterStatus {
+  const servers = serversIn(policy);
+  const nodes = status.nodes.map((node) => {
+    const vetoes = servers
+      .filter(({ param }) => param("never_promote").split(/\s+/).includes(node.name))
+      .map(({ id }) => [`master-${id}`, "-INFINITY"] as const);
+    return { ...node, attributes: new Map([...node.attributes, ...vetoes]) };
+  });
+  return { ...status, nodes };
+}
+
 /** What the agents of synchronous databases would report in a settled cluster. */
 export function definedDatabases({ policy, nodes }: Definition, plan: Plan): DefinedDatabase[] {
-  return resolvedPrimitives(policy).flatMap(({ id, agent, params }) => {
-    const param = (name: string): string => plainValue(params, name) ?? "";
-    if (agent.provider !== "paceline" || !AGENTS.includes(agent.type)) return [];
+  return serversIn(policy).flatMap(({ id, param }) => {
     const instances = plan.placements.filter(({ resource }) => resourceIdOf(resource) === id);
     const primary = instances.find(({ current }) => current.role === "Promoted")?.current.nodes[0];
     if (primary === undefined || param("durability") === "async") return [];

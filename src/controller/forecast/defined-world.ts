@@ -9,7 +9,7 @@ import { plan } from "../../policy/make-plan.ts";
 import { applyPlan } from "../../policy/outcome/apply-plan.ts";
 import { allWell } from "../../policy/outcome/idle-checks.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
-import { definedDatabases } from "./defined-databases.ts";
+import { definedDatabases, withVetoes } from "./defined-databases.ts";
 import type { ForecastWorld } from "./loss-scenario.ts";
 import { reasonUnfenceable } from "./loss-scenario.ts";
 
@@ -37,7 +37,7 @@ export function definedWorld(
     policy.constraints.flatMap((each) => (each.kind === "ticket" ? each.ticket : [])),
   );
   const tickets = [...ids].map((id) => ({ id, granted: true, standby: false }));
-  let status: ClusterStatus = { ...healthyStatus(policy), tickets, timeZone };
+  let status: ClusterStatus = { ...withVetoes(policy, healthyStatus(policy)), tickets, timeZone };
   let last = plan(policy, status, wall);
   for (let count = 0; count < TRANSITIONS_MAX && last.summary.length > 0; count++) {
     status = applyPlan(policy, status, last, Math.floor(wall / 1_000));

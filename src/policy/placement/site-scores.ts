@@ -1,24 +1,24 @@
 /* The scores that sites add. They are small, so that any preference in the definition outweighs them. */
-import { INFINITY_SCORE, type Score } from "../../model/definition/score.ts";
+import type { Score } from "../../model/definition/score.ts";
 import type { Node, Resource } from "../state/entities.ts";
 import { isAllowed } from "../state/nodes.ts";
-import { isColocatedGroup, primitivesOf, roleOf } from "../state/resource-state.ts";
+import { primitivesOf, roleOf, topOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
-import { thisWithColocations } from "./colocation-lists.ts";
 
 const SAME_SITE: Score = 1;
 /** Exceeds the default stickiness of an instance, so that a clone spreads again when a site returns. */
 const SPREAD: Score = 2;
 
-/** Lets each resource prefer the site where it runs or last ran. */
-export function applySameSite(ws: WorkingSet): void {
-  if (ws.nodes.every(({ site }) => site === undefined)) return;
-  for (const resource of ws.resources.flatMap(placedOnTheirOwn)) {
-    const site = homeOf(ws, [resource]);
-    if (site !== undefined && !followsAnother(resource))
-      favour(ws, resource, (node) => node.site === site, SAME_SITE, `stays at site ${site}`);
-  }
+/**
+ * Lets a primitive prefer the site where it runs or last ran. This follows the merging of colocation scores, or
+ * the bonuses of its dependents would add up and move it.
+ */
+export function applySameSite(ws: WorkingSet, resource: Resource): void {
+  if (ws.nodes[0]?.site === undefined || topOf(resource).variant === "clone") return;
+  const site = homeOf(ws, [resource]);
+  if (site !== undefined)
+    favour(ws, resource, (node) => node.site === site, SAME_SITE, `stays at site ${site}`);
 }
 
 /** The bonus of a promotable clone's instance for being at the site of the last primary. */
@@ -51,20 +51,6 @@ export function applySpread(ws: WorkingSet, instance: Resource): void {
   const free = usable.filter((node) => isAllowed(first.assignment.allowed, node));
   const fewest = Math.min(...free.map(({ site }) => counts.get(site)!));
   favour(ws, first, ({ site }) => counts.get(site) === fewest, SPREAD, "spread over sites");
-}
-
-function placedOnTheirOwn(resource: Resource): readonly Resource[] {
-  if (resource.variant === "primitive") return [resource];
-  if (resource.variant !== "group") return [];
-  return isColocatedGroup(resource.config) ? resource.children.slice(0, 1) : resource.children;
-}
-
-/** The scores of such resources would add up on the resource that they follow, and could outweigh its `prefer`. */
-function followsAnother(resource: Resource): boolean {
-  return thisWithColocations(resource).some(
-    ({ score, primary, primaryRole }) =>
-      score >= INFINITY_SCORE && (primary.variant !== "clone" || primaryRole === ROLE.promoted),
-  );
 }
 
 function homeOf(

@@ -4,6 +4,7 @@ import { assignResource } from "../placement/assign.ts";
 import { thisWithColocations, withThisColocations } from "../placement/colocation-lists.ts";
 import { newColocation } from "../placement/colocation-unpack.ts";
 import { addDependentScores } from "../placement/score-merging.ts";
+import { applySameSite } from "../placement/site-scores.ts";
 import { banInsufficientCapacity, orderByLoad } from "../placement/utilization.ts";
 import { ORDER } from "../state/action-flags.ts";
 import type { Assignment, Colocation, Node, Resource } from "../state/entities.ts";
@@ -74,6 +75,7 @@ export function* assignPrimitive(
   } else if (ws.options.stopAllResources) {
     assignResource(ws, resource, undefined, true, stopIfFail);
   } else {
+    applySameSite(ws, resource);
     assignBestNode(ws, resource, prefer, stopIfFail);
   }
   resource.assignment.assigning = false;

@@ -59,7 +59,15 @@ test("a local replica confirms only while the other site is gone, with a warning
   });
   db.stalled.clear();
   for (const node of remote) db.reboot(node);
-  db.runFor(30_000);
+  const seen = new Set<string>();
+  for (let tick = 0; tick < 300; tick++) {
+    db.runFor(100);
+    seen.add(members().join());
+  }
+  // Without this overlap, no replica could confirm until the new members had caught up.
+  expect([...seen].filter((each) => each.includes(local.name) && each.includes(","))).not.toEqual(
+    [],
+  );
   expect(members()).toEqual(remote.map(({ name }) => name));
   expect(report().warning).toBe("");
 });
