@@ -68,6 +68,11 @@ export interface ReportedPosition extends LogEnd {
   readonly givenUp?: LogEnd;
 }
 
+/** What a survivor's log is compared by. Positions are comparable only within one epoch. */
+export interface SurvivingLog extends LogEnd {
+  readonly epoch: string;
+}
+
 /** Every log that is not empty reaches this position. */
 export const FIRST_POSITION: LogEnd = { lastIndex: 1, lastTerm: 0 };
 
@@ -158,6 +163,8 @@ export type RaftInput =
   | { readonly kind: "tie-break-kept" }
   /** An operator chose this node's log over those that contradict it. */
   | { readonly kind: "choose-state" }
+  /** An operator confirmed that all absent nodes are off, and no survivor has a better log. */
+  | { readonly kind: "recover" }
   /** That peer is known to have heard us at `at` (an echo in its advertisements): extends the lease. */
   | { readonly kind: "heard-by"; readonly node: string; readonly at: Instant }
   | { readonly kind: "propose"; readonly id: string; readonly command: Command }

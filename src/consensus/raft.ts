@@ -11,12 +11,14 @@ import type {
   AwaitedPeers,
   Command,
   DismissReason,
+  Entry,
   LoadedRaft,
   Peer,
   RaftInput,
   RaftOptions,
   RaftOutput,
   RaftRole,
+  SurvivingLog,
 } from "./raft-types.ts";
 import {
   advanceCommit,
@@ -27,7 +29,13 @@ import {
   replicateTo,
   stalledPeers,
 } from "./replication.ts";
-import { awaitedPeers, chooseOwnState, mayBeOutdated, takeOverAlone } from "./takeover.ts";
+import {
+  awaitedPeers,
+  chooseOwnState,
+  mayBeOutdated,
+  recoverAlone,
+  takeOverAlone,
+} from "./takeover.ts";
 import { possibleElectorate } from "./voter-changes.ts";
 import type { VoterSet } from "./voters.ts";
 
@@ -201,6 +209,21 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
     return mayBeOutdated(this.#core);
   }
 
+  /** The entries after the snapshot, committed or not. */
+  get entries(): readonly Entry[] {
+    return this.#core.log.entries;
+  }
+
+  /** This node is not leaving, and can write its state. */
+  get canContinue(): boolean {
+    return !this.#core.leaving && !this.#core.storageTrouble;
+  }
+
+  survivingLog(): SurvivingLog {
+    const { founding, log } = this.#core;
+    return { epoch: founding, lastIndex: log.lastIndex, lastTerm: log.lastTerm };
+  }
+
   awaited(): AwaitedPeers {
     return awaitedPeers(this.#core);
   }
@@ -271,6 +294,9 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       if (!core.boot.isOverruled) core.boot.end();
     } else if (input.kind === "choose-state") {
       chooseOwnState(core);
+      considerElection(core);
+    } else if (input.kind === "recover") {
+      recoverAlone(core);
       considerElection(core);
     } else if (input.kind === "heard-by") {
       const progress = core.progress.get(input.node);

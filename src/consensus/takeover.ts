@@ -16,6 +16,7 @@ import { isQuorum, onlyVoter, type VoterSet, votersOf } from "./voters.ts";
  * 3. A node of an older epoch replaces its log by a snapshot of the newer one (`other-epochs.ts`).
  * 4. If neither epoch is newer, both sides were forced. They keep their logs until an operator chooses
  *    one, which starts an epoch that is newer than both.
+ * 5. `cluster recover` forces a side of any size. The survivor with the best log takes over alone.
  */
 
 /** Whether other nodes may have committed entries that this node lacks. */
@@ -111,6 +112,18 @@ export function chooseOwnState(core: RaftCore): void {
   const epoch = epochAfter([core.founding, ...core.lost.conflicting.values()], id);
   core.lost.conflicting.clear();
   commitEpoch(core, onlyVoter(core.voters, core.self, core.disk), epoch);
+}
+
+/** Rule 5. The caller has checked that this node has a vote, and the best log of a side without quorum. */
+export function recoverAlone(core: RaftCore): void {
+  const { self, options, log, founding } = core;
+  if (founding === "" || core.leaving) return;
+  core.becomeFollower(core.term, undefined);
+  core.lost.accept();
+  const id = takeoverId(self, options.incarnation, core.term, log);
+  // No single node that yields knows the latest records, so the marks name no takeover of the epoch.
+  recordOutdated(core, takeoverId(self, options.incarnation, core.term));
+  commitEpoch(core, onlyVoter(core.voters, self, core.disk), epochAfter([founding], id));
 }
 
 function commitEpoch(core: RaftCore, voters: VoterSet, founding: string): void {

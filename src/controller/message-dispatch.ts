@@ -44,6 +44,9 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
     case "former-records":
       receiveAboutState(parts, from, message);
       break;
+    case "recovery":
+      receiveRecovery(parts, from, message);
+      break;
     case "collect":
       receiveCollect(parts, from, message.by);
       break;
@@ -167,6 +170,17 @@ function receiveAboutState(
   else if (message.t === "choose-state") keepOwnState(node, message.author);
   else if (message.t === "former-records") parts.takeover.formerRecords = message;
   else acceptLoss(node, message.author);
+}
+
+function receiveRecovery(
+  { node, definition: { store }, peers, planning, fencing, takeover }: NodeParts,
+  from: string,
+  message: Extract<NodeMessage, { t: "recovery" }>,
+): void {
+  const { status } = planning.coordinator;
+  if (message.step === "survey" || message.step === "continue")
+    takeover.survivor.receive({ node, store, peers, status, fencing }, from, message);
+  else takeover.recovery.receive(node, from, message.id, message);
 }
 
 /** A coordinator asks for the status of this node. */

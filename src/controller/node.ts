@@ -142,7 +142,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.definition.nextDeadline(parts.peers.listening),
       parts.planning.nextDeadline(node),
       parts.fencing.nextDeadline(),
-      parts.takeover.confirmations.nextDeadline(),
+      parts.takeover.nextDeadline(),
       parts.grace.nextDeadline(node),
       parts.standing.nextDeadline(node, parts.planning.coordinator),
       nextWatchdogDeadline(node, parts.fencing),

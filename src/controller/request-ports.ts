@@ -50,6 +50,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
       request.method === "recover"
         ? recover(node, store, request.author)
         : chooseState(node, store, request),
+    recoverCluster: (request, respond) => parts.takeover.recovery.handle(node, request, respond),
     isMember: (name) => node.members().has(name),
     send: (to, message) => node.send(to, message),
   };

@@ -81,6 +81,11 @@ export function quorumAdvice(report: StatusReport): string {
   const absent = nodes.filter(({ state }) => state === "offline" || state === "unclean");
   const restore = "bring back the nodes that are missing below, or their network";
   if (absent.every(isAlive)) return restore;
+  // `fence confirm` can give quorum only to half of the votes.
+  if (2 * quorum.votes < quorum.expected) {
+    if (absent.some(isAlive) || definition === null) return restore;
+    return `${restore}; if all of them are off for good: paceline cluster recover`;
+  }
   return `${restore}; if one is off for good${confirmAdvice(report, "NODE")}`;
 }
 

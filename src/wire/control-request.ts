@@ -144,6 +144,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     },
   },
   recover: { author: "string" },
+  "recover-cluster": { off: "strings", author: "string", "dryRun?": "boolean" },
   "choose-state": { node: "string", author: "string" },
   "acknowledge-state": { node: "string", author: "string" },
   leave: {},

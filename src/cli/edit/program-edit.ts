@@ -8,6 +8,7 @@ import {
 } from "../common/command-maker.ts";
 import { readCount, WAIT, YES } from "../common/program-options.ts";
 import type { ClusterOptions } from "./cluster-command.ts";
+import type { RecoverOptions } from "./cluster-recover-command.ts";
 import type { AddNodeOptions } from "./node-edit-commands.ts";
 import type { CreateOptions } from "./resource-edits.ts";
 
@@ -64,7 +65,7 @@ export function addEditCommands(program: Command, maker: CommandMaker): void {
       async (context, names) => (await properties()).listProperties(context, names),
     )
     .aliases(["config", "show"]);
-  const cluster = commandGroup(program, "cluster", "stop and start this node or all resources");
+  const cluster = commandGroup(program, "cluster", "stop, start or recover the cluster");
   for (const verb of ["stop", "start"] as const) {
     below(cluster)(
       verb,
@@ -74,8 +75,19 @@ export function addEditCommands(program: Command, maker: CommandMaker): void {
       [["--all", `instead, ${verb} the resources of all nodes, and wait up to 10min for that`]],
     ).allowUnknownOption(false);
   }
+  addRecovery(cluster, maker);
   addMembershipEdits(
     below(commandGroup(cluster, "node", "the same as paceline node add and remove")),
+  );
+}
+
+function addRecovery(cluster: Command, maker: CommandMaker): void {
+  maker.add<RecoverOptions>(
+    cluster,
+    "recover [node...]",
+    "continue without quorum, after you confirm that all absent nodes are off",
+    async (...call) => (await import("./cluster-recover-command.ts")).recoverCluster(...call),
+    [["--dry-run", "only show which state would be kept"], YES],
   );
 }
 

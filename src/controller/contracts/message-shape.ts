@@ -84,6 +84,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   confirmed: has({ target: isText, author: isText }),
   "choose-state": has({ author: isText }),
   "former-records": has({ takeovers: listOf(isText), changed: optional(valuesOf(isText)) }),
+  recovery: isRecoveryMessage,
   clock: has({ wall: isNumber }),
   load: has({ part: isNumber }),
   "back-soon": has({ forMs: isInteger }),
@@ -118,6 +119,27 @@ function isDeviceMessage(value: unknown): boolean {
     timeoutMs: isNumber,
   });
   return value["step"] !== "call" || has({ by: isCoordination, command })(value);
+}
+
+const RECOVERY_STEPS: Readonly<Record<string, Check>> = {
+  survey: has({ survivors: listOf(isText) }),
+  state: has({
+    state: has({
+      ...{ epoch: isText, lastIndex: isInteger, lastTerm: isInteger },
+      ...{ hasVote: isFlag, absent: listOf(isText), summary: isFields },
+    }),
+  }),
+  continue: has({
+    ...{ survivors: listOf(isText), off: listOf(isText) },
+    ...{ keeper: isText, epoch: isText, author: isText },
+  }),
+  done: () => true,
+  refused: has({ failure: has({ code: isText, message: isText }) }),
+};
+
+function isRecoveryMessage(value: unknown): boolean {
+  const step = isFields(value) && isText(value["id"]) ? value["step"] : undefined;
+  return isText(step) && Object.hasOwn(RECOVERY_STEPS, step) && RECOVERY_STEPS[step]!(value);
 }
 
 function valuesOf(check: Check): Check {

@@ -12,6 +12,7 @@ import type { StandingCause } from "../timeline/incident-recorder.ts";
 import type { DeviceMessage } from "./device-message.ts";
 import type { KeptResource } from "./kept-resources.ts";
 import { hasMessageShape } from "./message-shape.ts";
+import type { RecoveryMessage } from "./recovery-message.ts";
 import type { StatusDelta } from "./status-delta.ts";
 
 /** A coordinator role: the DC of a term, or the acting coordinator of a minority. */
@@ -25,6 +26,7 @@ export interface Coordination {
 export type NodeMessage =
   | StandingMessage
   | DeviceMessage
+  | RecoveryMessage
   | { readonly t: "raft"; readonly body: unknown }
   /** Coordinator to member: send your full status, and report to me from now on. */
   | { readonly t: "collect"; readonly by: Coordination }

@@ -15,7 +15,7 @@ export function notQuorate(): ControlFailure {
   return fail(
     "NOT_QUORATE",
     "this partition has no quorum: nothing was changed",
-    "restore enough of the missing nodes (see `paceline status`) or their network; if one is permanently off, run `paceline fence confirm NODE`",
+    "restore enough of the missing nodes (see `paceline status`) or their network; if they are permanently off, `paceline status` names the command to continue",
   );
 }
 

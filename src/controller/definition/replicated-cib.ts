@@ -10,6 +10,7 @@ import type {
   RaftOptions,
   RaftOutput,
   RaftRole,
+  SurvivingLog,
 } from "../../consensus/raft-types.ts";
 import { type Note, note } from "../../core/note.ts";
 import type { Instant } from "../../core/units.ts";
@@ -17,7 +18,7 @@ import type { Cib, CibCommand, CibResult } from "../../model/cluster/cib.ts";
 import type { SavedState } from "../../model/cluster/saved-state.ts";
 import type { StoredWrite } from "../contracts/node-io.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
-import { yieldedState } from "./yielded-state.ts";
+import { withEntries, yieldedState } from "./yielded-state.ts";
 
 export type ReplicatedCibOutput =
   | { readonly kind: "send"; readonly to: string; readonly body: RaftMessage }
@@ -101,6 +102,19 @@ export class ReplicatedCib {
 
   get mayBeOutdated(): boolean {
     return this.#raft.mayBeOutdated;
+  }
+
+  get canContinue(): boolean {
+    return this.#raft.canContinue;
+  }
+
+  survivingLog(): SurvivingLog {
+    return this.#raft.survivingLog();
+  }
+
+  /** The CIB that a takeover by this node would put in force. */
+  cibAtLogEnd(): Cib {
+    return withEntries(this.#cib, this.#raft.entries);
   }
 
   awaited(): AwaitedPeers {

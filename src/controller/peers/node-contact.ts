@@ -73,6 +73,11 @@ export function contactOf(
 /** The states in which no frames arrive from the node. */
 const GONE: ReadonlySet<Contact["code"]> = new Set(["NEVER", "SILENT", "CRASHED"]);
 
+/** Whether frames of a non-member arrive here or at another member. */
+export function showsLife(node: NodeFacts, peers: ContactSources, name: string): boolean {
+  return !GONE.has(contactOf(node, peers, name).code);
+}
+
 /**
  * The contact for the status report. `isBack` means that the node restarted after it left or was
  * fenced.

@@ -1,6 +1,7 @@
 import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ControlReply, ControlRequest, HostRequest } from "../../model/reports/control.ts";
+import type { RecoveryRequest } from "../../model/reports/recovery-report.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import type { RouterInput } from "../contracts/machine-inputs.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
@@ -31,6 +32,7 @@ export interface RouterPorts {
   askHost(request: HostRequest, respond: Respond): void;
   /** Answers the requests that are needed only where the nodes cannot agree on a DC. */
   recover(request: Extract<ControlRequest, { method: "recover" | "choose-state" }>): ControlReply;
+  recoverCluster(request: RecoveryRequest, respond: Respond): void;
   isMember(node: string): boolean;
   send(node: string, message: NodeMessage): void;
 }
@@ -130,6 +132,10 @@ export class RequestRouter {
     }
     if (request.method === "recover" || request.method === "choose-state") {
       respond(this.#ports.recover(request));
+      return;
+    }
+    if (request.method === "recover-cluster") {
+      this.#ports.recoverCluster(request, respond);
       return;
     }
     const go = (at: Instant): void => this.#toCoordinator(at, request, respond);

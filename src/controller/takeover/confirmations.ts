@@ -18,7 +18,7 @@ type Confirmation = Pick<
 const TIMEOUT_MS: Millis = 20_000;
 
 const STILL_NOT_QUORATE =
-  "bring other nodes back, or confirm that they are off too, and keep them off until that has succeeded; if more than half of the votes are permanently lost, recreate the cluster: on each remaining node, remove the lost nodes from cluster.yaml and run: systemctl stop paceline; rm -r /var/lib/paceline; systemctl start paceline";
+  "bring other nodes back, or confirm that they are off too, and keep them off until that has succeeded; if more than half of the votes are off for good: paceline cluster recover";
 
 /** A confirmation whose reply is outstanding. */
 interface Pending {

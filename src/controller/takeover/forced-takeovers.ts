@@ -1,3 +1,4 @@
+import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { ArbitrationReport, SplitArbitration } from "../../membership/split-arbitration.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
@@ -6,9 +7,11 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
+import { ClusterRecovery } from "./cluster-recovery.ts";
 import { Confirmations } from "./confirmations.ts";
 import { type FormerRecords, restoreRecords } from "./former-records.ts";
 import { SavedStates } from "./saved-states.ts";
+import { SurvivingMember } from "./surviving-member.ts";
 import { TakeoverRecord } from "./takeover-record.ts";
 
 /**
@@ -23,6 +26,8 @@ export class ForcedTakeovers {
   formerRecords: FormerRecords | undefined;
   readonly record: TakeoverRecord;
   readonly confirmations: Confirmations;
+  readonly recovery = new ClusterRecovery();
+  readonly survivor = new SurvivingMember();
   readonly #arbitration: SplitArbitration;
   readonly #saved: SavedStates;
   #hasBooted: boolean;
@@ -37,6 +42,10 @@ export class ForcedTakeovers {
     this.#arbitration = arbitration;
     this.#hasBooted = hasBooted;
     this.#saved = new SavedStates(stateDir);
+  }
+
+  nextDeadline(): Instant | undefined {
+    return earliest([this.confirmations.nextDeadline(), this.recovery.nextDeadline()]);
   }
 
   /** To be called after every step. */
@@ -59,6 +68,8 @@ export class ForcedTakeovers {
     this.#saved.settle(node, store, status);
     this.record.settle(node);
     this.confirmations.settle(node, fencing);
+    this.survivor.settle(node, store);
+    this.recovery.settle(node);
   }
 
   #readTieBreaker(node: ThisNode, report: ArbitrationReport | undefined): void {

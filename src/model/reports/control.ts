@@ -8,6 +8,7 @@ import type { DrillRequest, DrillResult } from "../definition/drill-result.ts";
 import type { LossSimulation, NodeLoss } from "./node-loss.ts";
 import type { Placement, PlanNotice, SummaryRow } from "./plan.ts";
 import type { ActionWait } from "./plan-waits.ts";
+import type { RecoveryReport, RecoveryRequest } from "./recovery-report.ts";
 import type { StatusReport } from "./status-report.ts";
 import type { RecordedOutage, TimelineFact } from "./timeline-fact.ts";
 
@@ -78,6 +79,7 @@ export type ControlRequest =
   | SettingRequest
   | RecordRequest
   | HostRequest
+  | RecoveryRequest
   /** Stop waiting for lost state, and continue with the newest that the members have. */
   | { readonly method: "recover"; readonly author: string }
   /** Keep that node's state, where the states of the nodes contradict each other. */
@@ -197,6 +199,7 @@ export interface ControlResults {
   readonly log: { readonly text: string };
   readonly "check-resources": readonly ResourceCheck[];
   readonly recover: { readonly nodes: readonly string[] };
+  readonly "recover-cluster": RecoveryReport;
   readonly "choose-state": { readonly node: string };
   readonly "acknowledge-state": { readonly node: string; readonly directories: readonly string[] };
   readonly leave: Readonly<Record<string, never>>;

@@ -116,6 +116,13 @@ export interface CheckFact {
 export type OperatorFact =
   | Coded<"OVERRIDE_SET" | "OVERRIDE_REMOVED" | "OVERRIDE_EXPIRED", { readonly override: Override }>
   | { readonly code: "TICKET_SET"; readonly ticket: TicketRecord; readonly author?: string }
+  | {
+      readonly code: "CLUSTER_RECOVERED";
+      readonly survivors: readonly string[];
+      readonly stateOf: string;
+      readonly off: readonly string[];
+      readonly author: string;
+    }
   | { readonly code: "TRACE_BEGUN"; readonly trace: AgentTrace }
   | { readonly code: "TRACE_ENDED"; readonly resource: string }
   | ({ readonly code: "DEFINITION_APPLIED" } & Pick<

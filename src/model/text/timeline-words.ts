@@ -75,6 +75,8 @@ const WORDS: Words<TimelineFact> = {
   OVERRIDE_EXPIRED: ({ override }) => `expired: ${overrideWords(override)}`,
   TICKET_SET: ({ ticket, author }) =>
     `${ticketWords(ticket)}${author === undefined ? "" : `, by ${author}`}`,
+  CLUSTER_RECOVERED: ({ survivors, stateOf, off, author }) =>
+    `${author} recovered the cluster on ${survivors.join(", ")} with the state of ${stateOf}, without ${off.join(", ")}`,
   TRACE_BEGUN: ({ trace }) => `${traceWords(trace)}, by ${trace.author}${remarks(trace)}`,
   TRACE_ENDED: ({ resource }) => `${resource} is no longer traced`,
   DEFINITION_APPLIED: ({ version, author, comment }) => {
