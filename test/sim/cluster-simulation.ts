@@ -22,6 +22,7 @@ import { UnknownIsNotStopped } from "./checkers/unknown-is-not-stopped.ts";
 import { ComposedDaemon, type NodeLayer } from "./composed-daemon.ts";
 import { type ClusterKind, type DrawnCluster, drawCluster } from "./drawn-cluster.ts";
 import { type FaultKind, heal, strike, unleash } from "./fault-schedule.ts";
+import { MajorityLoss } from "./majority-loss.ts";
 import { MemberLines } from "./member-lines.ts";
 import { Operator, type OperatorHabits } from "./operator.ts";
 import { AddressRepair, withAddresses } from "./renumbering.ts";
@@ -46,6 +47,8 @@ export interface Profile extends ClusterKind {
   readonly operator?: OperatorHabits;
   /** While it runs, cloned machines start on the same network: all the same but for their addresses. */
   readonly isCopied?: boolean;
+  /** In the end most votes are lost, the operator runs `cluster recover`, and the lost nodes return. */
+  readonly losesMajority?: boolean;
   readonly faultyMs: Millis;
   readonly recoveryMaxMs: Millis;
 }
@@ -212,6 +215,7 @@ export function simulateCluster(run: ClusterRun): ClusterResult {
   const staysWellMs = run.isShort ? STAYS_WELL_SHORT_MS : STAYS_WELL_MS;
   const recoveries = all.map((each) => recover(each, profile, staysWellMs));
   for (const each of all) each.cluster.checkEnd();
+  if (profile.losesMajority) new MajorityLoss(cluster, built.drawn, random).play();
   return { cluster, acknowledged: writes.count, recoveryMs: Math.max(...recoveries) };
 }
 

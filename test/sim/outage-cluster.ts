@@ -18,6 +18,8 @@ export interface OutageSetup extends SmallDefinition, Pick<ClusterRun, "wrap"> {
   readonly nodes?: number;
   /** The contents of the `quorum` map. */
   readonly quorum?: string;
+  /** Changes the text of the definition. */
+  readonly rewrite?: (text: string) => string;
 }
 
 export const CONFIRM = { method: "fence", action: "confirm", author: "alice" } as const;
@@ -27,10 +29,11 @@ export class OutageCluster {
   readonly cluster: SimulatedCluster;
   readonly text: string;
 
-  constructor({ nodes = 2, quorum = "", wrap, mayFork, ...parts }: OutageSetup = {}) {
+  constructor({ nodes = 2, quorum = "", wrap, mayFork, rewrite, ...parts }: OutageSetup = {}) {
     const names = Array.from({ length: nodes }, (_, i) => `node${i + 1}`);
     const resources = "  db: { agent: dummy, meta: { harmless-twice: false } }\n";
-    this.text = `${smallDefinition(names, { resources, ...parts })}quorum: { ${quorum} }\n`;
+    const text = `${smallDefinition(names, { resources, ...parts })}quorum: { ${quorum} }\n`;
+    this.text = rewrite?.(text) ?? text;
     const definition = loadDefinition(this.text).definition!;
     const run = { seed: 1, profile: profileOf("fencing", nodes), ...(wrap && { wrap }) };
     const [frames, random] = [new FrameOnce(), new SeededRandom(1)];
@@ -92,7 +95,7 @@ export class OutageCluster {
   /** Returns the result of a request that must succeed. */
   run(name: string, request: ControlRequest): unknown {
     const reply = this.ask(name, request);
-    expect(reply).toMatchObject({ ok: true });
+    expect(reply, JSON.stringify(reply?.ok || reply)).toMatchObject({ ok: true });
     return reply?.ok && reply.result;
   }
 

@@ -243,6 +243,21 @@ export const PROFILES: readonly TestedProfile[] = [
     faultyMs: 30_000,
     recoveryMaxMs: 180_000,
   },
+  ...[false, true].map(
+    (watchdogs): TestedProfile => ({
+      name: watchdogs ? "recover-watchdogs" : "recover",
+      seeds: watchdogs ? 10 : 30,
+      nodes: [3, 7],
+      kinds: ["daemon-restart", "power-cycle", "slow-disk"],
+      fencing: true,
+      allOptions: true,
+      watchdogs,
+      losesMajority: true,
+      overlapMaxMs: Number.POSITIVE_INFINITY,
+      faultyMs: 5_000,
+      recoveryMaxMs: 180_000,
+    }),
+  ),
   {
     name: "service",
     seeds: 25,
