@@ -122,6 +122,15 @@ test("the lost nodes can return one by one, and the survivors can then be lost",
   expect(site.holders()).toHaveLength(1);
 });
 
+test("half of the votes can recover too, in a single epoch", () => {
+  const site = new OutageCluster({ nodes: 2, ...UNFENCED });
+  lose(site, "node1");
+  recovered(site, "node2", ["node1"]);
+  expect(epochOf(site, "node2")?.split(" ")).toHaveLength(2);
+  bringBack(site, "node1");
+  site.expectUnited();
+});
+
 test("an arbiter records the survivors, and the lost nodes regain their votes", () => {
   const site = new OutageCluster({ nodes: 4, ...UNFENCED, quorum: "arbiter: 10.9.9.9" });
   lose(site, ...MAJORITY);

@@ -73,7 +73,7 @@ function consequences(context: CliContext, report: RecoveryReport): string[] {
       : [
           `warning: The records of ${records.join(", ")} may be outdated, and confirmed writes may be missing. Promotion needs: paceline resource choose-data RESOURCE NODE --accept-loss`,
         ]),
-    `warning: Do not boot ${off} without a connection to ${survivors.join(", ")}. In isolation, they cannot learn of the recovery, and may run the resources too.`,
+    `warning: Boot ${off} only with a connection to ${survivors.join(", ")}, and one at a time. In isolation, they cannot learn of the recovery, and may run the resources too.`,
     ...(olderNodes.length === 0
       ? []
       : [

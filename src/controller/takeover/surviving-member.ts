@@ -133,7 +133,7 @@ function takeOver(
   const fact = { code: "CLUSTER_RECOVERED", stateOf: node.self, survivors, off, author } as const;
   node.out.push(loggedFact("warn", "cluster-recovered", fact, { author }).note);
   node.incidents.byHand(fact, node.wall());
-  // This comes first, or the confirmations could force a takeover that trusts the agents' records.
+  // This comes first, or the confirmations would let half of the votes start an epoch of their own.
   node.events.add("cib", { kind: "recover" });
   const unrecorded = new Set(off);
   for (const target of off) {
