@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { loadRaftState } from "../../src/consensus/raft-codec.ts";
 import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import { chooseKeeper } from "../../src/controller/takeover/recovery-choice.ts";
 import { LAST_CHANGE_KEY } from "../../src/model/cluster/last-change.ts";
@@ -211,10 +212,8 @@ describe("afterwards", () => {
     const { site } = twoOfFive();
     site.cluster.host("node4").disk.latencyMean = 1_000;
     site.run("node5", recover(MAJORITY));
-    const epoch = epochOf(site, "node5");
-    site.powerOff("node4", "node5");
-    site.boot("node4");
-    expect(epochOf(site, "node4")).toBe(epoch);
+    const stored = loadRaftState(site.cluster.host("node4").disk.contents());
+    expect(stored).toMatchObject({ state: { snapshot: { founding: epochOf(site, "node5") } } });
   });
 });
 
