@@ -168,7 +168,7 @@ function receiveAboutState(
   } else if (message.t === "definition") adoptPeerDefinition(parts, from, message);
   else if (message.t === "disk") parts.peers.trust.disks.receive(node, from, message.detail);
   else if (message.t === "choose-state") keepOwnState(node, message.author);
-  else if (message.t === "former-records") parts.takeover.formerRecords = message;
+  else if (message.t === "former-records") parts.takeover.receiveRecords(node, from, message);
   else acceptLoss(node, message.author);
 }
 

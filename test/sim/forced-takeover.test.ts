@@ -175,6 +175,23 @@ describe("an agent's record", () => {
     expect(pair.run("node2", READ)).toEqual({ value: "only node1", nodes: [] });
   });
 
+  test("stays outdated if only a node without a vote returns", () => {
+    const rewrite = (text: string) =>
+      text.replace("node3: 10.77.0.3", "node3: { addresses: [10.77.0.3], votes: 0 }");
+    const pair = new OutageCluster({ nodes: 3, rewrite });
+    pair.run("node1", swap("", "both"));
+    pair.shutDown("node3");
+    pair.shutDown("node2");
+    changeAlone(pair);
+    pair.powerOff("node1");
+    pair.boot("node2");
+    pair.confirm("node2", "node1");
+    pair.boot("node3");
+    expect(pair.run("node2", READ)).toMatchObject({ value: "both", isOutdated: true });
+    pair.boot("node1");
+    expect(pair.run("node2", READ)).toEqual({ value: "only node1", nodes: [] });
+  });
+
   test("stays outdated if the peer returns with an older state file", () => {
     let backup = new Map<string, Uint8Array>();
     const pair = takenOver((each) => {

@@ -23,7 +23,7 @@ const STABLE_MS: Millis = 3_000;
 /** The controller's side of `consensus/takeover.ts` and `consensus/boot-wait.ts`. */
 export class ForcedTakeovers {
   /** The records of a node that has yielded, until this leader has become the DC. */
-  formerRecords: FormerRecords | undefined;
+  #formerRecords: FormerRecords | undefined;
   readonly record: TakeoverRecord;
   readonly confirmations: Confirmations;
   readonly recovery = new ClusterRecovery();
@@ -48,6 +48,12 @@ export class ForcedTakeovers {
     return earliest([this.confirmations.nextDeadline(), this.recovery.nextDeadline()]);
   }
 
+  /** A node without a vote need not have seen the latest records. */
+  receiveRecords({ definition }: NodeFacts, from: string, records: FormerRecords): void {
+    if (definition.nodes.some(({ name, votes }) => name === from && votes > 0))
+      this.#formerRecords = records;
+  }
+
   /** To be called after every step. */
   settle(
     node: ThisNode,
@@ -61,9 +67,9 @@ export class ForcedTakeovers {
     } else if (this.#hasBooted && store.isWaitingAfterBoot) {
       this.#readTieBreaker(node, this.#arbitration.report());
     }
-    if (this.formerRecords !== undefined && isDc(node)) {
-      restoreRecords(node, this.formerRecords);
-      this.formerRecords = undefined;
+    if (this.#formerRecords !== undefined && isDc(node)) {
+      restoreRecords(node, this.#formerRecords);
+      this.#formerRecords = undefined;
     }
     this.#saved.settle(node, store, status);
     this.record.settle(node);
