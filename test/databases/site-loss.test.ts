@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
 import { run } from "../../src/tools/lab/lab-commands.ts";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { DRILL_KINDS } from "../drills/drill-kinds.ts";
 import { SiteCluster } from "../drills/sites/site-cluster.ts";
 import { problemsOn } from "../support/example-cluster.ts";
@@ -43,6 +44,27 @@ describe.skipIf(lacks(NAMESPACES, ...PROGRAMS)).each([
       `site online ${home}`,
     );
     await succeed(witness.paceline("site", "online", home));
+    await cluster.awaitHealth();
+    expect(cluster.mainSites()[0]).toBe(other);
+  });
+
+  test("continues with one site after cluster recover and choose-data, and the others yield", async () => {
+    const { cluster, until } = await started(name);
+    const [home, other] = cluster.mainSites();
+    const survivors = cluster.machinesAt(other).map(({ node }) => node);
+    const [first] = survivors as [LabNode];
+    const says = (text: string) =>
+      until(text, async () => (await first.paceline("status")).stdout.includes(text));
+    cluster.switchOff(cluster.machinesAt(home, "office"));
+    await says("paceline cluster recover");
+    await succeed(first.paceline("cluster", "recover", "--yes"));
+    await says("--accept-loss");
+    const { stdout } = await first.paceline("status");
+    expect(stdout).not.toContain(" Promoted");
+    const advice = /paceline (resource choose-data \S+ node\d --accept-loss)/.exec(stdout)![1]!;
+    await succeed(first.paceline(...advice.split(" "), "--yes"));
+    await cluster.checks.awaitNo(() => cluster.checks.trouble(survivors));
+    cluster.heal();
     await cluster.awaitHealth();
     expect(cluster.mainSites()[0]).toBe(other);
   });

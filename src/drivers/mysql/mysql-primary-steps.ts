@@ -22,14 +22,22 @@ export function primarySteps(server: ServerObserver): Driven<PrimarySteps> {
     retainLog: () => undefined,
     admitReplicas: () =>
       attempt(host, async () => maintainSharedAccount(host, await server.session())),
-    allow: (confirmers) => attempt(host, () => allow(server, confirmers)),
+    allow(confirmers) {
+      const members = confirmers === "alone" ? [] : confirmers.map(shortId);
+      resident.joining.note(members, server.currentReplicas, performance.now());
+      return attempt(host, () => allow(server, confirmers));
+    },
     isAllowed: (confirmers) => isAllowed(server, confirmers),
     isLimitedTo: (copies) => isLimitedTo(server, copies),
     isEnforced: (confirmers) => isEnforced(server, confirmers).catch(() => false),
     selectCurrent(copies) {
       const isAlone = lastAllowed(server) === "alone";
       const ready = server.currentReplicas.filter(({ isConfirming }) => isConfirming || !isAlone);
-      return copies.filter((copy) => ready.some(({ id }) => id === shortId(copy)));
+      return copies.filter(
+        (copy) =>
+          ready.some(({ id }) => id === shortId(copy)) ||
+          resident.joining.has(shortId(copy), performance.now()),
+      );
     },
     measureLag(copies) {
       const { positionOf } = server.dialect.gtids;

@@ -10,6 +10,7 @@ import type {
 import { succeeds } from "../common/driver-attempts.ts";
 import { LONE_PRIMARY, observeForeignServer } from "./foreign-server.ts";
 import { type History, timelineOf } from "./gtid-position.ts";
+import { JoiningMembers } from "./joining-members.ts";
 import { type Histories, LocalServer } from "./local-server.ts";
 import { amendLabel, ownLabel } from "./mysql-copy-label.ts";
 import type { MysqlHost } from "./mysql-host.ts";
@@ -32,6 +33,7 @@ import { WriteProbe } from "./write-probe.ts";
 export class Resident {
   readonly session = new KeptSession();
   readonly replicas = new ReplicaPolls();
+  readonly joining = new JoiningMembers();
   readonly source = new PeerPoll<SourceView>();
   readonly probe = new WriteProbe();
   readonly engines = new TableEngines();
