@@ -104,7 +104,7 @@ export const METRICS = {
     "node",
   ),
   replication_site_loss_bytes: gauge(
-    "The WAL that the loss of the primary's site would cost; absent while no other site receives it.",
+    "The WAL that the loss of the primary's site would cost; absent while no replica at another site reports.",
     "resource",
     "node",
   ),

@@ -19,5 +19,7 @@ export interface DatabaseEngine {
   startOf(timeline: number): Position;
   /** The position that is this far behind, on the same timeline. */
   before(position: Position, bytes: bigint): Position;
+  /** How much of the log up to `end` a copy at `position` of the same timeline lacks, in `logUnit`. */
+  distance(position: Position, end: Position): number;
   describe(position: Position): string;
 }

@@ -10,6 +10,7 @@ import { expandedDefinition } from "../../src/config/write/expanded-definition.t
 import { refuseApply } from "../../src/controller/requests/apply-refusals.ts";
 import type { RequestPorts } from "../../src/controller/requests/handler-ports.ts";
 import type { Feature } from "../../src/model/cluster/feature.ts";
+import { siteText } from "../support/site-definition.ts";
 
 const file = (db: string, rest = "") => `cluster: data
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: 10.0.0.3 }
@@ -205,6 +206,16 @@ test.each([
 ])("%s is refused while a member runs 0.3: %s", (name, db, rest) => {
   const refusal = refusalWithout("database-settings", file(db, rest));
   expect(refusal?.message).toMatch(new RegExp(`^node3 can't read .* ${name} yet`));
+});
+
+test("sites and a provider's address are refused while a member runs 0.3", () => {
+  const provider =
+    "provider-address: { kind: command, address: a, assign: b, holder: c, targets: node1=a }";
+  expect(refusalWithout("sites", siteText("a: { agent: dummy }"))?.message).toContain("sites");
+  expect(refusalWithout("sites", file(`{ redis: { ${provider} } }`))?.message).toContain(
+    "provider-address",
+  );
+  expect(refusalWithout("sites", file(SHORT))).toBeUndefined();
 });
 
 test.each([SHORT, "{ agent: redis }", "{ agent: dummy, params: { max_lag: 1MB } }"])(

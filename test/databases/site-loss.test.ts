@@ -59,6 +59,11 @@ describe.skipIf(lacks(NAMESPACES, ...PROGRAMS)).each([
     await says("paceline cluster recover");
     await succeed(first.paceline("cluster", "recover", "--yes"));
     await says("--accept-loss");
+    // Replicas that have not yet seen the outdated record are asked to promote, and refuse.
+    await until(
+      "the cluster is idle",
+      async () => (await first.report())?.transition.state === "idle",
+    );
     const { stdout } = await first.paceline("status");
     expect(stdout).not.toContain(" Promoted");
     const advice = /paceline (resource choose-data \S+ node\d --accept-loss)/.exec(stdout)![1]!;

@@ -65,6 +65,7 @@ export const GTID_ENGINE: DatabaseEngine = {
   startOf: (timeline) => `${timeline}:`,
   // GTIDs say nothing about bytes, so no distance is tolerated.
   before: (position) => position,
+  distance: countMissing,
   describe: (position) =>
     `${[...countsOf(position).values()].reduce((a, b) => a + b, 0n)} transactions, timeline ${timelineOf(position)}`,
 };

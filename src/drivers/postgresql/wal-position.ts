@@ -40,5 +40,6 @@ export const POSTGRESQL: DatabaseEngine = {
   startOf: (timeline) => `${timeline}:0`,
   before: (position, bytes) =>
     `${timelineOf(position)}:${bytesOf(position) > bytes ? bytesOf(position) - bytes : 0}`,
+  distance: (position, end) => Math.max(0, Number(bytesOf(end) - bytesOf(position))),
   describe: (position) => `${formatLsn(bytesOf(position))} of timeline ${timelineOf(position)}`,
 };

@@ -21,6 +21,7 @@ export const MODEL: DatabaseEngine = {
   startOf: (timeline) => `${timeline}:0`,
   before: (position, bytes) =>
     `${timelineOf(position)}:${Math.max(0, indexOf(position) - Number(bytes))}`,
+  distance: (position, end) => Math.max(0, indexOf(end) - indexOf(position)),
   describe: (position) => position,
 };
 

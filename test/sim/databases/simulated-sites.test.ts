@@ -91,3 +91,13 @@ test("with confirm-at: same-site, commits stay local, and the primary reports th
   expect(members()).toEqual([local.name]);
   expect(report()).toEqual({ siteLoss: { isSafe: false, bytes: 0 }, warning: "" });
 });
+
+test("the cost grows while the other site receives nothing", () => {
+  const { db, primary, remote, report } = twoSites(1, "same-site");
+  for (const { name } of remote) db.cutLinks.add(`${name} ${primary.name}`);
+  db.runFor(15_000);
+  const before = report().siteLoss!.bytes!;
+  db.runFor(5_000);
+  expect(report().siteLoss!.bytes).toBeGreaterThan(before);
+  expect(report().warning).toContain("no replica at another site receives commits");
+});
