@@ -34,7 +34,7 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
       for (const line of commands) {
         const [, ...words] = line.split(/\s+/);
         const groups =
-          "node resource server config agent alert fence import constraint property cluster".split(
+          "node site resource server config agent alert fence import constraint property cluster".split(
             " ",
           );
         const isGroup = groups.includes(words[0]!);

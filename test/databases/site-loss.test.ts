@@ -67,7 +67,7 @@ describe.skipIf(lacks(NAMESPACES, ...PROGRAMS)).each([
     const { stdout } = await first.paceline("status");
     expect(stdout).not.toContain(" Promoted");
     const advice = /paceline (resource choose-data \S+ node\d --accept-loss)/.exec(stdout)![1]!;
-    await succeed(first.paceline(...advice.split(" "), "--yes"));
+    await succeed(first.paceline(...advice.split(" ")));
     await cluster.checks.awaitNo(() => cluster.checks.trouble(survivors));
     cluster.heal();
     await cluster.awaitHealth();
