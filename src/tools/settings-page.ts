@@ -41,9 +41,8 @@ export function settingsPage(): string {
     "## Operation options without effect",
     ignoredTable(OPERATION_SETTINGS),
     "## Former names",
-    "These names of properties and meta attributes load with a warning.",
     table(
-      ["former name", "current name"],
+      ["property or meta attribute that loads with a warning", "current name"],
       formerNames.map(([former, current]) => [former, `\`${current}\``]),
     ),
   ];
