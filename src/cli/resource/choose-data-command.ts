@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ControlClient } from "../../io/control/control-client.ts";
+import { reportAttribute } from "../../model/agents/agent-report.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
@@ -9,6 +10,8 @@ import { knownNode, knownRows } from "../common/report-names.ts";
 
 const POLL_MS = 200;
 const POLLS = 600;
+/** An agent's start returns before its server answers. A long recovery is not waited for. */
+const SERVER_POLLS = 50;
 
 /**
  * `paceline resource choose-data RESOURCE NODE`. An agent that needs this decision sets the
@@ -77,7 +80,14 @@ async function statusAfterStart(
     const hasStarted = knownRows(status, target).some(
       ({ nodes, pending }) => nodes.includes(node) && !pending,
     );
-    if (hasStarted || status.transition.state === "idle" || poll === POLLS) return status;
+    const isReady = hasStarted || status.transition.state === "idle";
+    const { attributes } = status.nodes.find(({ name }) => name === node)!;
+    const isServerStarting =
+      poll < SERVER_POLLS &&
+      knownRows(status, target).some(({ resource }) =>
+        attributes[reportAttribute("peer", resource)]?.startsWith("starting "),
+      );
+    if ((isReady && !isServerStarting) || poll === POLLS) return status;
     await sleep(POLL_MS);
   }
 }
