@@ -102,6 +102,19 @@ test("without watchdogs, the loss of a site waits for the confirmation that stat
   expect(nodes()).toEqual(["node3"]);
 });
 
+test("with watchdogs as the last level, the loss of a site needs no command", () => {
+  const { cluster, nodes } = running(
+    WEB,
+    `properties: { fencing-watchdog-timeout: 20s }\n${FENCED}`,
+  );
+  expect(statusOf(cluster).siteLosses!.map(({ survives }) => survives)).toEqual([true, true, true]);
+  for (const name of ["node1", "node2"]) cluster.power.loseMains(name);
+  cluster.runFor(20_000);
+  expect(nodes()).toEqual(["node1"]);
+  cluster.runFor(8_000);
+  expect(nodes()).toEqual(["node3"]);
+});
+
 test("the forecast knows which replicas confirm commits", () => {
   const { cluster, setAttribute } = running(
     "db: { agent: stateful }, db-set: { clone: db, meta: { promotable: true } }",
