@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { ROOT } from "../build/checkout.ts";
 import { scratchDirectory, spawnBound } from "../lab/at-end.ts";
 import { run, until } from "../lab/lab-commands.ts";
+import { killTree } from "../lab/process-tree.ts";
 import { nodeFlagsOf } from "../node-flags.ts";
 
 const NAMES = ["node1", "node2", "node3"];
@@ -24,7 +25,8 @@ export async function loopbackDemo(): Promise<void> {
   const owner = await running(directory, "node1");
   await print(directory, "node1");
   process.stdout.write(`\n== The daemon of ${owner} is killed\n`);
-  daemons.get(owner)?.kill("SIGKILL");
+  // Its guardian would outlive it, and could write to the directory after that is removed.
+  killTree(daemons.get(owner)?.pid);
   const witness = NAMES.find((name) => name !== owner) ?? "node1";
   await until("another node runs it", async () => (await place(directory, witness)) !== owner);
   await running(directory, witness);
