@@ -13,7 +13,8 @@
  *    It records itself before it is promoted, so that only one candidate wins.
  * 5. A promotion raises the floor to the new timeline. Timelines therefore form a single chain.
  * 6. The record names copies, not nodes. An emptied, restored, rewound or replaced data directory is another
- *    copy, and cannot vote for its predecessor. So is one on a timeline that was begun by hand.
+ *    copy, and cannot vote for its predecessor. So is one on a timeline that was begun by hand. A disk that was rolled
+ *    back cannot be told from its predecessor; the floor limits how much it may lack.
  */
 import type { Position } from "./database-engine.ts";
 

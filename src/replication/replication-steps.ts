@@ -169,6 +169,7 @@ export type Timer =
   | "stalled"
   | "replay-behind"
   | "becoming-sync"
+  | "floor-advanced"
   | "demotion-overdue"
   | "without-replica"
   | "job-failed";
@@ -237,7 +238,7 @@ export interface PrimarySteps {
   isEnforced(confirmers: Confirmers): boolean;
   /** The copies that were at most a few seconds behind in the last observation. */
   selectCurrent(copies: readonly CopyId[]): CopyId[];
-  /** The least that one of these copies has yet to store, in the engine's `logUnit`; undefined if none is streaming. */
+  /** The least that one of these copies has yet to store, in the engine's `logUnit`; undefined if none is known to stream. */
   measureLag(copies: readonly CopyId[]): number | undefined;
   haveFlushed(copies: readonly CopyId[], position: Position): boolean;
   /** Starts a checkpoint, or returns true if one with this tag has ended. All sessions then obey earlier settings. */

@@ -35,42 +35,42 @@ import { WritingClients } from "./writing-clients.ts";
 export class DatabaseCluster implements DrilledCluster {
   readonly #kind: DrillKind;
   readonly #database: DrilledDatabase;
-  readonly #room: MachineRoom;
+  readonly room: MachineRoom;
   readonly #clients: WritingClients;
-  readonly #checks: RecoveryChecks;
+  readonly checks: RecoveryChecks;
   #timer: NodeJS.Timeout | undefined;
 
   /** `edit` changes the example, by default as the DBA needs it. */
   constructor(kind: DrillKind, edit = dbaOf(kind).editExample, database = databaseOf(kind)) {
     this.#kind = kind;
     this.#database = database;
-    this.#room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, database, lab)), database);
-    this.#clients = new WritingClients(this.#room.lab, database.protocol, WRITE_PAUSE_MS);
-    this.#checks = new RecoveryChecks(this.#room, this.#clients, database);
+    this.room = new MachineRoom(kind, (lab) => edit(definitionOf(kind, database, lab)), database);
+    this.#clients = new WritingClients(this.room.lab, database.protocol, WRITE_PAUSE_MS);
+    this.checks = new RecoveryChecks(this.room, this.#clients, database);
   }
 
   get nodes(): readonly LabNode[] {
-    return this.#room.lab.nodes;
+    return this.room.lab.nodes;
   }
 
   get counts(): Readonly<Record<string, number>> {
     // That count assumes the safety checker's shorter grace period.
-    const { "needless fencings": _, ...counts } = this.#room.counts;
+    const { "needless fencings": _, ...counts } = this.room.counts;
     return { ...counts, "confirmed writes": this.#clients.confirmed.length };
   }
 
   async start(): Promise<void> {
-    const room = this.#room;
+    const room = this.room;
     room.start();
     const { firstCommand } = this.#database;
     if (firstCommand !== undefined) {
-      await this.#checks.awaitNo(async () => {
+      await this.checks.awaitNo(async () => {
         const { code, stderr } = await this.nodes[0]!.paceline(...firstCommand);
         return code === 0 ? undefined : stderr;
       });
     }
-    await this.#checks.awaitNo(() => failedCheck(room));
-    await this.#checks.awaitNo(async () => {
+    await this.checks.awaitNo(() => failedCheck(room));
+    await this.checks.awaitNo(async () => {
       const admitted = await Promise.all(this.nodes.map(this.#database.admitClients));
       return admitted.includes(false) ? "a server does not admit clients" : undefined;
     });
@@ -80,7 +80,7 @@ export class DatabaseCluster implements DrilledCluster {
         if (isUp) this.#clients.ensure(name, node.namespace, "127.0.0.1");
       }
     }, 100);
-    await this.#checks.awaitNo(() => this.#trouble());
+    await this.checks.awaitNo(() => this.#trouble());
   }
 
   rounds(count: number, random: Random): DrilledRound[] {
@@ -93,29 +93,29 @@ export class DatabaseCluster implements DrilledCluster {
   /** Lets the DBA work, injects the faults, and waits until every copy is back. Throws on a violation. */
   async play({ work, faults }: DatabaseRound): Promise<Served> {
     const begun = now();
-    this.#room.note(`new round; the primary is on ${this.#checks.writer().name}`);
+    this.room.note(`new round; the primary is on ${this.checks.writer().name}`);
     for (const node of this.nodes) this.#database.tidy?.(node);
     const undos: Undo[] = [];
     for (const event of work) undos.push(...(await this.#work(event)));
-    const primary = this.#checks.writer();
+    const primary = this.checks.writer();
     await Promise.all(faults.map((fault) => this.#inject(fault, primary)));
     const healed = now();
-    this.#room.note("the DBA ends the lasting conditions");
-    await this.#checks.awaitNo(async () => {
+    this.room.note("the DBA ends the lasting conditions");
+    await this.checks.awaitNo(async () => {
       await Promise.all(undos.map((undo) => undo()));
       return await this.#trouble();
     });
-    if (this.#database.protocol === "mysql") await this.#checks.awaitEqualRows(this.nodes);
+    if (this.#database.protocol === "mysql") await this.checks.awaitEqualRows(this.nodes);
     const gapMs = Math.round(longestGapMs(this.#clients.confirmed, begun));
-    this.#room.note(`recovered; the longest time without a write was ${gapMs} ms`);
-    if (this.#checks.writer() !== primary) this.#room.count("rounds that moved the primary");
+    this.room.note(`recovered; the longest time without a write was ${gapMs} ms`);
+    if (this.checks.writer() !== primary) this.room.count("rounds that moved the primary");
     return { served: now() - healed };
   }
 
   /** Removes the primary until another node confirms writes, then waits until every copy is back. */
   async failOver(fault: "power-cut" | "isolation"): Promise<void> {
-    const room = this.#room;
-    const primary = this.#checks.writer();
+    const room = this.room;
+    const primary = this.checks.writer();
     room.note(`${fault} of ${primary.name} begins`);
     if (fault === "power-cut") {
       primary.outages = 1;
@@ -123,27 +123,27 @@ export class DatabaseCluster implements DrilledCluster {
     } else {
       room.cut(this, apart([[primary.node], this.nodes.filter((node) => node !== primary.node)]));
     }
-    await this.#checks.awaitNo(async () =>
-      this.#checks.writer() === primary ? "no other node confirms writes" : undefined,
+    await this.checks.awaitNo(async () =>
+      this.checks.writer() === primary ? "no other node confirms writes" : undefined,
     );
     primary.outages = 0;
     room.cut(this, []);
-    await this.#checks.awaitNo(() => this.#trouble());
+    await this.checks.awaitNo(() => this.#trouble());
   }
 
   records(): Evidence {
-    return this.#checks.records();
+    return this.checks.records();
   }
 
   close(): void {
     clearInterval(this.#timer);
-    this.#room.close();
+    this.room.close();
   }
 
   /** Returns the undo of a condition. */
   async #work({ name, target, ms, seed }: DbaEvent): Promise<Undo[]> {
-    const room = this.#room;
-    const primary = this.#checks.writer();
+    const room = this.room;
+    const primary = this.checks.writer();
     const [replica, other] = room.machines.filter((each) => each !== primary);
     const machine = { primary, replica, "other replica": other }[target]!;
     const lasts = ms === undefined;
@@ -151,8 +151,8 @@ export class DatabaseCluster implements DrilledCluster {
     const context = {
       ...{ room, clients: this.#clients, machine, primary, lasts },
       random: new SeededRandom(seed),
-      awaitNo: this.#checks.awaitNo.bind(this.#checks),
-      awaitRecovery: () => this.#checks.awaitNo(() => this.#trouble()),
+      awaitNo: this.checks.awaitNo.bind(this.checks),
+      awaitRecovery: () => this.checks.awaitNo(() => this.#trouble()),
     };
     const { changes, conditions } = dbaOf(this.#kind);
     await changes[name]?.run(context);
@@ -169,10 +169,10 @@ export class DatabaseCluster implements DrilledCluster {
     { name, target, afterMs, ms, seed }: DatabaseFault,
     primary: Machine,
   ): Promise<void> {
-    const room = this.#room;
+    const room = this.room;
     await sleep(afterMs);
     const [replica, other] = room.machines.filter((each) => each !== primary);
-    const writer = this.#checks.writer();
+    const writer = this.checks.writer();
     const machine = { primary, replica, "other replica": other, writer }[target]!;
     room.count("faults");
     room.count(`faults, ${name}`);
@@ -198,7 +198,7 @@ export class DatabaseCluster implements DrilledCluster {
   /** Describes why the cluster has not recovered yet. Throws if it has broken a guarantee. */
   async #trouble(): Promise<string | undefined> {
     // Status correctly reports repeated kills for minutes after the last one.
-    return (await this.#checks.trouble(this.nodes)) ?? (await failedCheck(this.#room, "FLAPPING"));
+    return (await this.checks.trouble(this.nodes)) ?? (await failedCheck(this.room, "FLAPPING"));
   }
 }
 

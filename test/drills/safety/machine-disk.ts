@@ -61,6 +61,22 @@ export class MachineDisk {
     this.#mount();
   }
 
+  /** Returns a function that rolls the disk back, while its machine is off. */
+  takeSnapshot(): () => void {
+    const snapshot = `${this.#image}.snapshot`;
+    execFileSync("fsfreeze", ["--freeze", this.#path]);
+    try {
+      execFileSync("cp", ["--sparse=always", this.#image, snapshot]);
+    } finally {
+      execFileSync("fsfreeze", ["--unfreeze", this.#path]);
+    }
+    return () => {
+      this.#unmount();
+      renameSync(snapshot, this.#image);
+      this.#mount();
+    };
+  }
+
   damageState(damage: Damage): void {
     const condition = this.#condition;
     const file = join(this.#path, "state/state");

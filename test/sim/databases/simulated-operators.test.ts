@@ -57,6 +57,38 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     expect(db.primary!.server?.state).toBe("primary");
   });
 
+  test("replicas that were rolled back to a snapshot do not succeed the primary", () => {
+    const { db, primary, replicas, cut, failOver } = running();
+    const snapshots = replicas.map(({ disk }) => disk!.flushed);
+    db.runFor(40_000);
+    cut(...replicas);
+    for (const [index, node] of replicas.entries()) {
+      db.reboot(node);
+      node.disk!.flushed = snapshots[index]!;
+    }
+    expect(failOver(replicas[0])).toBe(primary.name);
+    expect(replicas[0].attributes["paceline-problem-db"]).toContain("--accept-loss");
+    expect(recovers(db)).toBe(true);
+  });
+
+  test("the floor does not pass the commits that the members have", () => {
+    const { db, replicas, cut, failOver } = running();
+    cut(...replicas);
+    db.primary!.server!.commit();
+    db.clientsArePaused = true;
+    db.runFor(40_000);
+    expect(failOver(replicas[0])).toBe(replicas[0].name);
+  });
+
+  test("an idle database leaves its record alone", () => {
+    const { db } = running();
+    db.clientsArePaused = true;
+    db.runFor(40_000);
+    const { serial } = db.recorded;
+    db.runFor(120_000);
+    expect(db.recorded.serial).toBe(serial);
+  });
+
   test("a change to sync promotes no replica that lacks earlier commits", () => {
     const { db, primary, replicas, cut, failOver } = running({ durability: "async" });
     cut(...replicas);
