@@ -6,7 +6,7 @@ import { joinMessages } from "../../model/agents/agent-report.ts";
 import type { ServerReview } from "../../replication/replication-steps.ts";
 import { announce } from "../common/agent-notices.ts";
 import { databaseName } from "../common/database-addresses.ts";
-import { holdsWithin, succeeds } from "../common/driver-attempts.ts";
+import { holdsWithin } from "../common/driver-attempts.ts";
 import { serveCopies } from "./backup-donor.ts";
 import { reviewAccess } from "./client-access.ts";
 import { doCommitsWait, lastAllowed, makeCommitsWait } from "./confirming-replicas.ts";
@@ -25,6 +25,7 @@ import { admitWrites } from "./primary-promotion.ts";
 import { type Attachment, maintainStream } from "./replica-stream.ts";
 import { isConfirmingUser, maintainSharedAccount } from "./replication-accounts.ts";
 import { readSource } from "./source-view.ts";
+import { noteFailure } from "./step-failures.ts";
 
 const PROBE_PAUSE_MS: Millis = 5_000;
 const UNREACHABLE_MS: Millis = 6_000;
@@ -124,7 +125,7 @@ async function reviewWrites(server: ServerObserver, facts: PrimaryFacts): Promis
   // A write that no replica can receive would only make this copy diverge.
   const canCommit = lastAllowed(server) === "alone" || server.confirmingReplicas.length > 0;
   const isLost = server.hasLostAcknowledgement(facts);
-  if (isLost) await succeeds(() => repeatAcknowledgement(server, facts));
+  if (isLost) await repeatAcknowledgement(server, facts).catch((error) => noteFailure(host, error));
   if (canCommit && !facts.locks.probe && (probe.ageMs > PROBE_PAUSE_MS || isLost))
     await probe.write(server, 0);
   const see = `see SHOW PROCESSLIST and ${server.launch.log}`;

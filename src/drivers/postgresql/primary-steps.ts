@@ -69,10 +69,12 @@ export function primarySteps(
       copies.filter((each) => server.primary?.currentReplicas.includes(applicationOf(each))),
     async measureLag(copies) {
       const names = copies.map((each) => pg.escapeLiteral(applicationOf(each)));
-      const [[lag] = []] = await server.sql([
-        `SELECT greatest(0, pg_current_wal_flush_lsn() - flush_lsn) FROM ${WAL_SENDERS}
+      const [[lag] = []] = await server
+        .sql([
+          `SELECT greatest(0, pg_current_wal_flush_lsn() - flush_lsn) FROM ${WAL_SENDERS}
           WHERE application_name IN (${["NULL", ...names].join()}) AND flush_lsn IS NOT NULL ORDER BY 1 LIMIT 1`,
-      ]);
+        ])
+        .catch(() => []);
       return lag === undefined ? undefined : Number(lag);
     },
     haveFlushed(copies, position) {
