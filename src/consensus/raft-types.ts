@@ -68,7 +68,7 @@ export interface ReportedPosition extends LogEnd {
   readonly givenUp?: LogEnd;
 }
 
-/** What a survivor's log is compared by. Positions are comparable only within one epoch. */
+/** The end of a survivor's log. Positions are comparable only within one epoch. */
 export interface SurvivingLog extends LogEnd {
   readonly epoch: string;
 }

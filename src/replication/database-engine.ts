@@ -6,7 +6,7 @@ export interface DatabaseEngine {
   /** For messages, such as "PostgreSQL" and "WAL". */
   readonly name: string;
   readonly logName: string;
-  /** What the distance between two positions is counted in; bytes by default. */
+  /** The unit of the distance between two positions; bytes by default. */
   readonly logUnit?: "transactions";
   /** The parts of the message that refuses to adopt contents that are not replicated. */
   readonly unreplicated: Readonly<Record<"risk" | "remedy" | "otherwise", string>>;

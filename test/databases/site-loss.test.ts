@@ -2,19 +2,25 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { replicationMetrics } from "../../src/monitoring/replication-metrics.ts";
-import { run } from "../../src/tools/lab/lab-commands.ts";
+import { ip, run } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { DRILL_KINDS } from "../drills/drill-kinds.ts";
 import { SiteCluster } from "../drills/sites/site-cluster.ts";
+import { DNS_SERVER } from "../drills/sites/site-network.ts";
 import { problemsOn } from "../support/example-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { succeed } from "./postgresql-lab.ts";
 
 const PROGRAMS = ["named", "nsupdate", "dig", "pg_createcluster", "mariadb-backup"];
 
-async function started(name: string) {
-  const cluster = new SiteCluster(DRILL_KINDS.find((kind) => kind.name === name)!);
+function created(name: string, edit?: (text: string, lab: string) => string) {
+  const cluster = new SiteCluster(DRILL_KINDS.find((kind) => kind.name === name)!, edit);
   onTestFinished(() => cluster.close());
+  return cluster;
+}
+
+async function started(name: string) {
+  const cluster = created(name);
   await cluster.start();
   const witness = cluster.nodes[4]!;
   const until = (what: string, isSo: () => Promise<unknown>) =>
@@ -128,5 +134,42 @@ test.skipIf(lacks(NAMESPACES, ...PROGRAMS))(
     await onServer("delete table ip down");
     await cluster.awaitHealth();
     expect(cluster.checks.writer()).toBe(target);
+  },
+);
+
+test.skipIf(lacks(NAMESPACES, ...PROGRAMS))(
+  "a route follows the primary to the address of its site",
+  { timeout: 900_000 },
+  async () => {
+    const service = "10.9.0.100";
+    const cluster = created("sites-mariadb", (text, lab) =>
+      text.replace(
+        /kind: dns.*ttl: 5/s,
+        () => `kind: command
+        address: ${service}
+        assign: sh ${lab}/router route replace "$ADDRESS" via "$TARGET"
+        holder: route=$(sh ${lab}/router route show "$ADDRESS") && echo "$route" | cut -d' ' -f3`,
+      ),
+    );
+    const { directory, switchNamespace, clientNamespace } = cluster.room.lab;
+    const router = `/proc/${process.pid}/root/run/netns/${switchNamespace}`;
+    writeFileSync(join(directory, "router"), `exec nsenter --net=${router} ip "$@"\n`);
+    for (const { node } of cluster.machinesAt("east", "west"))
+      ip("-n", node.namespace, "addr", "add", `${service}/32`, "dev", "lo");
+    const update = join(directory, "update");
+    writeFileSync(
+      update,
+      `server ${DNS_SERVER}\nupdate add db.example.org 60 A ${service}\nsend\n`,
+    );
+    const nsupdate = ["nsupdate", "-v", "-k", join(directory, "dns.key"), update];
+    await cluster.checks.awaitNo(async () => {
+      const { code, stderr } = await run("ip", ["netns", "exec", clientNamespace, ...nsupdate]);
+      return code === 0 ? undefined : stderr;
+    });
+    await cluster.start();
+    const [, other] = cluster.mainSites();
+    await cluster.play("the primary's site loses power");
+    const { stdout } = await run("ip", ["-n", switchNamespace, "route", "show", service]);
+    expect(stdout).toContain(`via ${other === "east" ? "10.1.0.100" : "10.2.0.100"}`);
   },
 );

@@ -84,3 +84,18 @@ test("what is on offer fits the things and what was set by hand", () => {
     caches: "maintenance cleanup",
   });
 });
+
+test("a site is put in standby and back as a whole", () => {
+  const nodes = sampleReport().nodes.map((node, i) => ({ ...node, site: ["east", "west"][i]! }));
+  const offers = pageOffers(sampleReport({ nodes, overrides: [set("standby", "site:west")] }));
+  expect(offers.slice(0, 2)).toMatchObject([
+    { target: "site:east", choices: [{ action: "standby" }] },
+    { target: "site:west", choices: [{ action: "online" }] },
+  ]);
+  expect(changed({ action: "standby", target: "site:east" })).toMatchObject({
+    override: { id: "standby:site:east", target: "site:east" },
+  });
+  expect(changed({ action: "online", target: "site:west" }, set("standby", "site:west"))).toEqual({
+    remove: ["standby:site:west"],
+  });
+});

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { helperAnswers } from "../../src/daemon/helper-answers.ts";
 import { findProblems } from "../../src/health/problems.ts";
 import { siteText, THREE_SITES } from "../support/site-definition.ts";
 import { pagedCluster } from "./paged-cluster.ts";
@@ -132,4 +133,16 @@ test("the forecast knows which replicas confirm commits", () => {
   expect(asked(cluster, { method: "simulate", lost: ["node1", "node2"] })).toMatchObject({
     result: { nodeLoss: { survives: false } },
   });
+});
+
+test("crm_standby sees the standby of a site, and cannot end it for one node", async () => {
+  const { cluster } = running(WEB);
+  const override = { id: "standby:site:east", target: "site:east", author: "ops" };
+  asked(cluster, { method: "override-set", override: { ...override, kind: "standby" } });
+  cluster.runFor(2_000);
+  const answer = helperAnswers("node1", async (request) => asked(cluster, request));
+  const run = (...args: string[]) => answer({ command: "crm_standby", resource: "web", args });
+  expect((await run("-Gq")).stdout).toBe("on\n");
+  expect((await run("-Gq", "-N", "node3")).stdout).toBe("off\n");
+  expect(await run("-D")).toMatchObject({ code: 3, stderr: expect.stringContaining("site east") });
 });

@@ -34,7 +34,7 @@ export function withVetoes(policy: PolicyDefinition, status: ClusterStatus): Clu
   return { ...status, nodes };
 }
 
-/** What the agents of synchronous databases would report in a settled cluster. */
+/** Predicts the reports of synchronous databases in a settled cluster. */
 export function definedDatabases({ policy, nodes }: Definition, plan: Plan): DefinedDatabase[] {
   return serversIn(policy).flatMap(({ id, param }) => {
     const instances = plan.placements.filter(({ resource }) => resourceIdOf(resource) === id);

@@ -73,7 +73,7 @@ export interface Replication {
 export interface SiteLoss {
   /** Only replicas at other sites confirm commits. */
   readonly isSafe: boolean;
-  /** What the best replica at another site lacks, in the engine's unit. Both are absent if that is not known. */
+  /** The amount of log that the best replica at another site lacks, in the engine's unit. Both are absent if that is not known. */
   readonly bytes?: number;
   readonly transactions?: number;
 }

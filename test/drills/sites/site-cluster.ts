@@ -41,11 +41,11 @@ export class SiteCluster implements DrilledCluster {
   readonly #clients: WritingClients;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(kind: DrillKind, edit = (text: string) => text) {
+  constructor(kind: DrillKind, edit = (text: string, _lab: string) => text) {
     const example = readFileSync(join(ROOT, "etc/examples/sites.yaml"), "utf8");
     const database = kind.sites === "mariadb" ? MARIADB : POSTGRESQL;
     const define = (lab: string): string =>
-      edit(example)
+      edit(example, lab)
         .replace("    postgresql:", `    ${database.protocol}:`)
         .replace("transport: unicast", `$&, key-file: ${lab}/key`)
         .replace("/etc/paceline/dns.key", `${lab}/dns.key`);
