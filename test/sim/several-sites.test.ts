@@ -140,7 +140,7 @@ test("crm_standby sees the standby of a site, and cannot end it for one node", a
   const override = { id: "standby:site:east", target: "site:east", author: "ops" };
   asked(cluster, { method: "override-set", override: { ...override, kind: "standby" } });
   cluster.runFor(2_000);
-  const answer = helperAnswers("node1", async (request) => asked(cluster, request));
+  const answer = helperAnswers("node1", async (request) => asked(cluster, request)!);
   const run = (...args: string[]) => answer({ command: "crm_standby", resource: "web", args });
   expect((await run("-Gq")).stdout).toBe("on\n");
   expect((await run("-Gq", "-N", "node3")).stdout).toBe("off\n");
