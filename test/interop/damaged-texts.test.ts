@@ -6,6 +6,7 @@ import { readCorosyncConf } from "../../src/interop/corosync/corosync-conf.ts";
 import { readCrmConfigure } from "../../src/interop/crm/crm-configure.ts";
 import { readHaCf } from "../../src/interop/heartbeat/ha-cf.ts";
 import { readHaresources } from "../../src/interop/heartbeat/haresources.ts";
+import { ImportRefusal } from "../../src/interop/import-refusal.ts";
 import { readPcsCommands } from "../../src/interop/pcs/pcs-commands.ts";
 import { readPcsConfig } from "../../src/interop/pcs/pcs-config.ts";
 import { readPcsJson } from "../../src/interop/pcs/pcs-json.ts";
@@ -18,6 +19,14 @@ function* damaged(text: string): Generator<string> {
     yield text.slice(0, at);
     yield text.slice(0, at) + text.slice(at + 37);
     yield text.slice(0, at) + text.slice(at / 2, at / 2 + 53) + text.slice(at);
+  }
+}
+
+function readOrRefuse(read: (text: string) => unknown, text: string): void {
+  try {
+    read(text);
+  } catch (error) {
+    expect(error).toBeInstanceOf(ImportRefusal);
   }
 }
 
@@ -44,8 +53,8 @@ test.each(Object.keys(READERS))("damaged text is read as far as it goes: %s", (n
   expect(read(whole)?.notes.filter((note) => !/init script|^pcs adds/.test(note))).toEqual([]);
 });
 
-test("so is a corosync.conf", () => {
-  for (const text of damaged(COROSYNC)) readCorosyncConf(text);
+test("a damaged corosync.conf is read, or refused with a line", () => {
+  for (const text of damaged(COROSYNC)) readOrRefuse(readCorosyncConf, text);
   expect(readCorosyncConf(COROSYNC).notes).toEqual([]);
 });
 
@@ -53,7 +62,7 @@ test("what repeats itself thousands of times takes no long time", () => {
   const parts = ['"', "'", "\\", "a ", "a=", "(", ": ", "{", "::", "# ", "\t", "primitive a b op "];
   const ms = processorMs(() => {
     for (const text of parts.map((part) => part.repeat(20_000))) {
-      for (const [, read] of Object.values(READERS)) read(text);
+      for (const [, read] of Object.values(READERS)) readOrRefuse(read, text);
       readCorosyncConf(text);
     }
   });

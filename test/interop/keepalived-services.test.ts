@@ -287,7 +287,7 @@ test("servers have the weight of their service where they have none", () => {
 });
 
 test.each([
-  ["lb_algo fo", "", "lb_algo (FILE:11) fo is left out: all servers get connections"],
+  ["lb_algo fo", "", "lb_algo fo (FILE:11) is left out: all servers get connections"],
   ["lb_kind DSR", "", 'lb_kind (FILE:11) is left out: "DSR" is none of NAT, DR and TUN'],
   ["lvs_method TUN type gue port 5555", "", "is a tunnel of type ipip here, not gue"],
   ["lbs_sched rr", "", "lbs_sched (FILE:11) is left out: services have no such setting"],

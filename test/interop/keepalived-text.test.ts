@@ -121,7 +121,12 @@ test.each([
 });
 
 test.each([
-  ["vrrp_instance WEB {", ':1: the block "vrrp_instance WEB" is never closed'],
+  ["vrrp_instance WEB {\nauthentication {", ':2: the block "authentication" is never closed'],
+  ["vrrp_instance A {\nvrrp_instance B {\n}", ':1: the block "vrrp_instance A" is never closed'],
+  [
+    "vrrp_instance A {\nvirtual_ipaddress {\n10.0.0.9\npriority 9\n}",
+    ':2: the block "virtual_ipaddress" is never closed',
+  ],
   ["}\n", ":1: this } closes nothing"],
   ["include none.conf\n", ":1: there is no file none.conf"],
   ["~SEQ(N, 1, 0, 5) vrrp_instance $N\n", ":1: ~SEQ(N, 1, 0, 5) is not a sequence"],

@@ -34,7 +34,7 @@ test.each([
 ])("a tracked script that never moved anything is left out: %s", (weight, more, reason) => {
   const text = imported(tracking(["up", weight], more), ADDRESSES);
   expect(text).toContain(
-    `# - up is left out: it never moved WEB, because ${reason}; to make the check move it: requires: up`,
+    `# - up is left out: its result never moved WEB, because ${reason}; to make the check move it: requires: up`,
   );
   expect(text).not.toContain("checks:");
 });
@@ -139,7 +139,7 @@ function synced(own: string, group = "", priority = 100): string {
 test("a member of a sync group tracks no script with a weight", () => {
   const text = synced("track_script {\n up\n }");
   expect(text).toContain(
-    "# - up is left out: it never moved G, because a member of a sync group tracks no",
+    "# - up is left out: its result never moved G, because a member of a sync group tracks no",
   );
   expect(text).not.toContain("requires: {");
   expect(synced("track_script {\n up weight 0\n }")).toContain("requires: up }");

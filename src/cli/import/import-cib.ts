@@ -1,7 +1,7 @@
 import type { CliContext } from "../common/cli-context.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
 import { readUsableCib } from "../simulate/simulate-input.ts";
+import { reportNotices } from "./import-losses.ts";
 import { type ImportOptions, writeImported } from "./imported-cluster.ts";
 
 export interface ImportCibOptions extends ImportOptions {
@@ -18,8 +18,8 @@ export async function importCibCommand(
   notes: readonly string[] = [],
 ): Promise<ExitCode> {
   const cib = readUsableCib(file);
-  reportDiagnostics(context, file, cib.diagnostics);
+  const losses = reportNotices(context, file, cib.diagnostics);
   const isUnchanged = options.devicesAsResources === true;
-  const source = { ...cib, file, origin: "a Pacemaker CIB", isUnchanged, notes };
+  const source = { ...cib, file, origin: "a Pacemaker CIB", isUnchanged, notes, losses };
   return writeImported(context, source, options);
 }

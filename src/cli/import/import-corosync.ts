@@ -4,7 +4,7 @@ import type { CorosyncCluster, CorosyncNode } from "../../interop/corosync/coros
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { readForeignText } from "../simulate/cib-text.ts";
+import { CIB_MAX, readForeignText } from "../simulate/cib-text.ts";
 import { importCibCommand } from "./import-cib.ts";
 import { writeChecked } from "./import-output.ts";
 import { importCrmCommand, importPcsCommand } from "./import-text.ts";
@@ -86,7 +86,7 @@ async function importBoth(
   file: string,
   options: ImportOptions,
 ): Promise<ExitCode> {
-  const kind = foreignFile(readForeignText(file, () => {}))?.importer;
+  const kind = foreignFile(readForeignText(file, () => {}, CIB_MAX))?.importer;
   if (kind === "crm") return importCrmCommand(context, file, options);
   if (kind === "pcs") return importPcsCommand(context, file, options);
   return await importCibCommand(context, file, options);

@@ -4,7 +4,7 @@ import { readLdirectord } from "../../interop/ldirectord/ldirectord-services.ts"
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { readForeignText, refuseOtherKind } from "../simulate/cib-text.ts";
+import { readForeignText, readingFile, refuseOtherKind } from "../simulate/cib-text.ts";
 import { withHeader, writeChecked } from "./import-output.ts";
 import { givenAddresses, type ImportOptions } from "./imported-cluster.ts";
 
@@ -17,7 +17,7 @@ export function importLdirectordCommand(
   const text = readForeignText(file, context.err);
   refuseOtherKind(file, text, "ldirectord");
   const found = new KeepalivedRemarks();
-  const services = readLdirectord(file, text, found);
+  const services = readingFile(file, () => readLdirectord(file, text, found));
   if (Object.keys(services).length === 0) {
     throw new CliError(
       "NOTHING_TO_IMPORT",
@@ -37,5 +37,5 @@ export function importLdirectordCommand(
     properties: propertiesFor(nodes.size, remarks),
     services,
   };
-  return writeChecked(context, withHeader("ldirectord", plain, remarks), options);
+  return writeChecked(context, withHeader("ldirectord", plain, remarks), options, found.losses);
 }

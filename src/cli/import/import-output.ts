@@ -8,9 +8,11 @@ import type { CliContext } from "../common/cli-context.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { definedLosses } from "../common/defined-losses.ts";
 import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
+import { reportLosses } from "./import-losses.ts";
 
 interface OutputOptions {
   readonly output?: string;
+  readonly strict?: boolean;
   /** The definition is meant only for `simulate`. */
   readonly devicesAsResources?: boolean;
 }
@@ -23,11 +25,17 @@ const INCOMPLETE =
  * Writes an imported definition and checks it. An invalid one is written too, so that it can be
  * corrected. Missing node addresses are only a warning, because most formats do not contain them.
  */
-export function writeChecked(context: CliContext, text: string, options: OutputOptions): ExitCode {
+export function writeChecked(
+  context: CliContext,
+  text: string,
+  options: OutputOptions,
+  losses: readonly string[] = [],
+): ExitCode {
   const { output, devicesAsResources: simulation = false } = options;
   if (output === undefined) context.out(text);
   // The text may contain device passwords.
   else writeFileSync(output, text, { mode: 0o600 });
+  const isAccepted = reportLosses(context, losses, options.strict === true);
   const withNodes = /^nodes:/m.test(text) ? text : `${text}nodes: {}\n`;
   const { definition, diagnostics } = loadDefinition(withNodes, { simulation });
   const all = diagnostics.filter(({ severity }) => severity === "error");
@@ -39,7 +47,7 @@ export function writeChecked(context: CliContext, text: string, options: OutputO
     const gap = definedLosses(loaded, output ?? "FILE", context.now())?.gap;
     if (gap !== undefined) context.err(`warning: ${plain(gap.message)}\n→ ${gap.hint}\n`);
   }
-  if (errors.length === 0) return EXIT.ok;
+  if (errors.length === 0) return isAccepted ? EXIT.ok : EXIT.failed;
   reportDiagnostics(context, output ?? "(output)", errors);
   context.err(
     `error: the imported definition has ${countText(errors.length, "error")}\n` +

@@ -17,8 +17,8 @@ import { readRgmanager } from "../../interop/rgmanager/rgmanager-cluster.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
-import { readForeignText, refuseOtherKind } from "../simulate/cib-text.ts";
+import { readForeignText, readingFile, refuseOtherKind } from "../simulate/cib-text.ts";
+import { reportNotices } from "./import-losses.ts";
 import { type ForeignCluster, type ImportOptions, writeImported } from "./imported-cluster.ts";
 
 /** `paceline import crm FILE`: from the text of `crm configure show`. */
@@ -29,7 +29,13 @@ export function importCrmCommand(
 ): ExitCode {
   const text = readForeignText(file, context.err);
   refuseOtherKind(file, text, "crm");
-  return importText(context, file, text, { ...readCrmConfigure(text), origin: "crmsh" }, options);
+  return importText(
+    context,
+    file,
+    text,
+    { ...readingFile(file, () => readCrmConfigure(text)), origin: "crmsh" },
+    options,
+  );
 }
 
 /** `paceline import pcs FILE`: from pcs commands, the text of `pcs config`, or the JSON of its parts. */
@@ -45,17 +51,23 @@ export function importPcsCommand(
       context,
       file,
       plain,
-      { ...readPcsCommands(plain), origin: "pcs commands" },
+      { ...readingFile(file, () => readPcsCommands(plain)), origin: "pcs commands" },
       options,
     );
   }
   refuseOtherKind(file, text, "pcs");
   if (text.trimStart().startsWith("{")) {
-    const found = readPcsJson(text);
+    const found = readingFile(file, () => readPcsJson(text));
     if (found === undefined) throw new CliError("PCS_JSON", `${file} is not complete JSON`);
     return importText(context, file, text, { ...found, origin: "pcs" }, options);
   }
-  return importText(context, file, text, { ...readPcsConfig(text), origin: "pcs" }, options);
+  return importText(
+    context,
+    file,
+    text,
+    { ...readingFile(file, () => readPcsConfig(text)), origin: "pcs" },
+    options,
+  );
 }
 
 /** `paceline import rgmanager FILE`: from the cluster.conf of cman and rgmanager. */
@@ -78,7 +90,7 @@ export function importRgmanagerCommand(
     context,
     file,
     text,
-    { ...readRgmanager(text, root), origin: "rgmanager" },
+    { ...readingFile(file, () => readRgmanager(text, root)), origin: "rgmanager" },
     options,
   );
 }
@@ -100,7 +112,7 @@ export function importHaresourcesCommand(
   const beside = readdirSync(dirname(file)).includes("ha.cf");
   const path = options.haCf ?? (beside ? join(dirname(file), "ha.cf") : undefined);
   const cluster = path === undefined ? undefined : readHaCf(readForeignText(path, context.err));
-  const found = readHaresources(text, cluster);
+  const found = readingFile(file, () => readHaresources(text, cluster));
   const missing = "the other nodes are in ha.cf: put it beside the file, or name it with --ha-cf";
   const more = cluster?.notes.map((note) => `ha.cf, ${note}`) ?? [missing];
   const whole = { ...found, notes: [...found.notes, ...more], isHeartbeat: true };
@@ -115,7 +127,7 @@ function importText(
   options: ImportOptions,
 ): ExitCode {
   const { definition, diagnostics, ...more } = readCibElement(new CibSource(text), cib);
-  reportDiagnostics(context, file, diagnostics);
+  const losses = [...found.losses, ...reportNotices(context, file, diagnostics)];
   if (definition === undefined || definition.resources.length + definition.nodes.length === 0) {
     throw new CliError(
       "NOTHING_TO_IMPORT",
@@ -123,5 +135,9 @@ function importText(
       found.notes[0],
     );
   }
-  return writeImported(context, { ...more, ...found, definition, file, mayBePart: true }, options);
+  return writeImported(
+    context,
+    { ...more, ...found, definition, file, losses, mayBePart: true },
+    options,
+  );
 }

@@ -29,6 +29,7 @@ export interface ImportOptions {
   readonly corosync?: string;
   readonly sbdDisk?: string;
   readonly output?: string;
+  readonly strict?: boolean;
 }
 
 /** A cluster in Pacemaker's model, independent of the input format. */
@@ -43,6 +44,7 @@ export interface ForeignCluster {
   readonly lineOf?: (id: string) => number | undefined;
   /** Notes about input that a CIB cannot represent. */
   readonly notes?: readonly string[];
+  readonly losses: readonly string[];
   readonly checks?: Readonly<Record<string, unknown>>;
   /** The input may be an excerpt without the cluster options. */
   readonly mayBePart?: boolean;
@@ -97,7 +99,7 @@ export function writeImported(
   const sbd = source.isUnchanged ? undefined : importSbd(current.policy, quorum, options.sbdDisk);
   const imported =
     sbd === undefined
-      ? { policy: current.policy, devices: [], remarks: [AS_RESOURCES] }
+      ? { policy: current.policy, devices: [], remarks: [AS_RESOURCES], losses: [] }
       : importCurrent(sbd.policy, placeOf);
   const hasOptions = definition.properties.some(({ values }) => values.size > 0);
   const hasFencing = imported.devices.length > 0 || (sbd?.remarks.length ?? 0) > 0;
@@ -134,7 +136,7 @@ export function writeImported(
       "- check it: paceline config check",
     ],
   });
-  return writeChecked(context, text, options);
+  return writeChecked(context, text, options, [...source.losses, ...imported.losses]);
 }
 
 function withoutFencing(policy: PolicyDefinition): PolicyDefinition {
@@ -184,7 +186,7 @@ function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
     ...names.remarks,
     ...ignored.remarks,
   ];
-  return { policy: ignored.policy, devices, remarks: found };
+  return { policy: ignored.policy, devices, remarks: found, losses: states.losses };
 }
 
 /** Whether a CIB node and a corosync node have the same name or id. */

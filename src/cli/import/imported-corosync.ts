@@ -3,13 +3,13 @@ import { dirname, join } from "node:path";
 import { type CorosyncCluster, readCorosyncConf } from "../../interop/corosync/corosync-conf.ts";
 import type { PolicyNode } from "../../model/definition/policy-definition.ts";
 import type { CliContext } from "../common/cli-context.ts";
-import { readForeignText, refuseOtherKind } from "../simulate/cib-text.ts";
+import { readForeignText, readingFile, refuseOtherKind } from "../simulate/cib-text.ts";
 import { readUsableCib } from "../simulate/simulate-input.ts";
 
 export function readCorosync(path: string, err: CliContext["err"]): CorosyncCluster {
   const text = readForeignText(path, err);
   refuseOtherKind(path, text, "corosync");
-  return readCorosyncConf(text);
+  return readingFile(path, () => readCorosyncConf(text));
 }
 
 export interface CorosyncBeside {

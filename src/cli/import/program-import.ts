@@ -7,9 +7,15 @@ import type { ImportKeepalivedOptions } from "./import-keepalived.ts";
 import type { ImportHaresourcesOptions } from "./import-text.ts";
 import type { ImportOptions } from "./imported-cluster.ts";
 
+const STRICT: OptionSpec = [
+  "--strict",
+  "fail if a resource, constraint, group member or scheduler is lost",
+];
+
 const COMMON: readonly OptionSpec[] = [
   ["--cluster <name>", "the cluster's name (default: as in the file)"],
   ["--address <node=address>", "an address of a node, where the file has none", collect],
+  STRICT,
   ["-o, --output <file>", "write to this file (default: print)"],
 ];
 
@@ -35,6 +41,7 @@ export function addImportCommands(program: Command, maker: CommandMaker): void {
       COROSYNC,
       SBD_DISK,
       ["--devices-as-resources", "leave fencing devices as they are in the CIB: to compare plans"],
+      STRICT,
       ["-o, --output <file>", "write to this file (default: print)"],
     ],
   );
@@ -49,6 +56,7 @@ export function addImportCommands(program: Command, maker: CommandMaker): void {
       ["--node <name=file>", "the file of a host (once for each)", collect],
       ["--cluster <name>", "the cluster's name (default: derived from the first instance)"],
       ["--address <node=address>", "an address of a node, where the file has none", collect],
+      STRICT,
       ["-o, --output <file>", "write to this file (default: print)"],
     ],
   );

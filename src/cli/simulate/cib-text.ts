@@ -1,15 +1,22 @@
-import { readFileSync } from "node:fs";
+import { closeSync, openSync, readSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { foreignFile, isOwnDefinition } from "../../config/yaml/foreign-files.ts";
 import { errorText } from "../../core/error-text.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { type DecodedXml, decodeXml } from "../../core/xml/xml-encoding.ts";
+import { ImportRefusal } from "../../interop/import-refusal.ts";
 import { runBlocking } from "../../io/process/start-process.ts";
 import { CliError } from "../common/cli-error.ts";
 
-/** Enough for thousands of resources, but stops a small archive from expanding to gigabytes. */
-const TEXT_MAX = 512 * 1024 * 1024;
+const MIB = 1024 * 1024;
+/** The limits apply after decompression too. A CIB includes the history of every resource on every node. */
+export const CIB_MAX = 64 * MIB;
+const TEXT_MAX = 4 * MIB;
+
+/** A shell prompt that is followed by nothing, or by a command that only lists a configuration. */
+const LISTING_PROMPT =
+  /^[ \t]*(\[\w[^\]\n]{0,80}\] ?[#$]|\w[\w.-]{0,32}@[\w.-]{1,64}(:[^\s#$]{0,80})? ?[#$]|\w[\w.-]{0,64}:[~/][^\s#$]{0,80} ?#|\$(?= )) *((sudo +)?((cat|more|less|vim?|nano|e?grep) .*|pcs config( show)?|crm configure show))?[ \t]*$/gm;
 
 /**
  * Reads a CIB file in its declared encoding. It may be compressed, like Pacemaker's scheduler
@@ -17,7 +24,7 @@ const TEXT_MAX = 512 * 1024 * 1024;
  */
 export function readCibText(path: string): DecodedXml {
   const hint = "cibadmin --query > cib.xml makes one";
-  const decoded = decodeXml(unpack(path, readBytes(path, hint)));
+  const decoded = decodeXml(unpack(path, readBytes(path, CIB_MAX, hint), CIB_MAX));
   return { ...decoded, text: withoutPrompts(decoded.text) };
 }
 
@@ -33,15 +40,20 @@ function withoutPrompts(text: string): string {
  * Reads another manager's file, which may be compressed or in a Windows encoding. Warns through
  * `err` if the encoding is guessed.
  */
-export function readForeignText(path: string, err: (text: string) => void): string {
-  const bytes = unpack(path, readBytes(path));
+export function readForeignText(
+  path: string,
+  err: (text: string) => void,
+  limit = TEXT_MAX,
+): string {
+  const bytes = unpack(path, readBytes(path, limit), limit);
   const text = decodeWritten(bytes) ?? guessed(path, bytes, err);
-  // Clean up text from terminals, web pages and exports: colour codes, non-breaking spaces and
-  // trailing NULs.
+  // Clean up text from terminals, web pages and exports: colour codes, non-breaking spaces,
+  // trailing NULs and prompts.
   return stripVTControlCharacters(text)
     .replace(/\r\n?/g, "\n")
     .replace(/[^\P{Cc}\t\n]/gu, "")
-    .replaceAll("\u00a0", " ");
+    .replaceAll("\u00a0", " ")
+    .replace(LISTING_PROMPT, "");
 }
 
 function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): string {
@@ -52,6 +64,16 @@ function guessed(path: string, bytes: Uint8Array, err: (text: string) => void): 
       "→ if they come out wrong, save the file as UTF-8 first\n",
   );
   return text;
+}
+
+/** Names the file in a reader's refusal. */
+export function readingFile<Result>(path: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof ImportRefusal)) throw error;
+    throw new CliError("IMPORT_REFUSED", `${path}:${error.line}: ${error.message}`);
+  }
 }
 
 /** Throws if the file is in another format, and names the command that reads it. */
@@ -65,9 +87,29 @@ export function refuseOtherKind(path: string, text: string, importer: string): v
   throw new CliError("FOREIGN_FILE", `${path} is ${found.name}`, found.hint);
 }
 
-function readBytes(path: string, hint?: string): Uint8Array {
+function tooLarge(path: string, limit: number): CliError {
+  const message = `${path} is too large: the limit is ${limit / MIB} MiB`;
+  return new CliError("FILE_TOO_LARGE", message, "check that it is the right file");
+}
+
+/** The path may be a pipe or a device, whose size is unknown. */
+function readUpTo(path: string, size: number): Uint8Array {
+  const buffer = Buffer.allocUnsafe(size);
+  const file = openSync(path, "r");
   try {
-    return readFileSync(path);
+    for (let length = 0; ; ) {
+      const count = readSync(file, buffer, length, size - length, null);
+      length += count;
+      if (count === 0 || length === size) return buffer.subarray(0, length);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+function readBytes(path: string, limit: number, hint?: string): Uint8Array {
+  try {
+    return readUpTo(path, limit + 1);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") {
       throw new CliError("NO_FILE", `no such file: ${path}`, hint);
@@ -77,14 +119,17 @@ function readBytes(path: string, hint?: string): Uint8Array {
   }
 }
 
-function unpack(path: string, bytes: Uint8Array): Uint8Array {
+function unpack(path: string, bytes: Uint8Array, limit: number): Uint8Array {
+  if (bytes.length > limit) throw tooLarge(path, limit);
   const start = Buffer.from(bytes.subarray(0, 3)).toString("latin1");
   try {
-    if (start.startsWith("\x1f\x8b")) return gunzipSync(bytes, { maxOutputLength: TEXT_MAX });
+    if (start.startsWith("\x1f\x8b")) return gunzipSync(bytes, { maxOutputLength: limit });
     return start === "BZh"
-      ? runBlocking(["bzip2", "-dc"], { input: bytes, maxBuffer: TEXT_MAX })
+      ? runBlocking(["bzip2", "-dc"], { input: bytes, maxBuffer: limit })
       : bytes;
   } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (["ERR_BUFFER_TOO_LARGE", "ENOBUFS"].includes(code)) throw tooLarge(path, limit);
     const [message] = errorText(error).split("\n");
     throw new CliError("NO_FILE", `cannot unpack ${path}: ${message}`, "unpack it first");
   }

@@ -34,7 +34,7 @@ const KINDS: readonly (readonly [importer: string, pattern: RegExp, name: string
   ["corosync FILE --cib cib.xml", /^[ \t]*(totem|nodelist)\s*\{/m, "a corosync.conf"],
   [
     "crm FILE",
-    /^[ \t]*((sudo )?crm configure )?primitive[ \t]+\S+[ \t]+[\w:@./-]+([ \t]+(\\|(params|meta|op|operations|utilization)[ \t].*|\w+=.*))?[ \t]*$|^node (\d+: |\$id=)|^property (\$id=|cib-bootstrap-options:)/m,
+    /^[ \t]*((sudo )?crm configure |crm\(\S*\)configure# *)?primitive[ \t]+\S+[ \t]+[\w:@./-]+([ \t]+(\\|(params|meta|op|operations|utilization)[ \t].*|\w+=.*))?[ \t]*$|^node (\d+: |\$id=)|^property (\$id=|cib-bootstrap-options:)/m,
     "the output of `crm configure show`",
   ],
   [

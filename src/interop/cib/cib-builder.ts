@@ -1,5 +1,6 @@
 import { SourceText } from "../../config/yaml/source-text.ts";
 import type { XmlElement } from "../../core/xml/xml-element.ts";
+import { DEFINITIONS_MAX, ImportRefusal } from "../import-refusal.ts";
 
 /** A CIB built from another format, with notes on the parts that could not be converted. */
 export interface ForeignCib {
@@ -7,6 +8,8 @@ export interface ForeignCib {
   readonly cib: XmlElement;
   /** `line 12: …`, in the order of the text. */
   readonly notes: readonly string[];
+  /** Those of the notes that report a dropped resource, constraint or group member. */
+  readonly losses: readonly string[];
 }
 
 const SECTIONS = [
@@ -30,7 +33,8 @@ export type Fields = Readonly<Record<string, string | undefined>>;
 /** Assembles a CIB from the elements that the readers of other formats produce. */
 export class CibBuilder {
   readonly #sections = new Map<SectionName, XmlElement[]>();
-  readonly #notes: { readonly offset: number; readonly text: string }[] = [];
+  readonly #notes: { readonly offset: number; readonly text: string; readonly isLoss?: true }[] =
+    [];
   readonly #lines: SourceText;
 
   constructor(text: string) {
@@ -41,6 +45,10 @@ export class CibBuilder {
     const known = this.#sections.get(section);
     if (known === undefined) this.#sections.set(section, [...elements]);
     else for (const each of elements) known.push(each);
+    const excess = this.of(section)[DEFINITIONS_MAX];
+    if (excess === undefined) return;
+    const { line } = this.#lines.positionAt(excess.offset);
+    throw new ImportRefusal(line, `more than ${DEFINITIONS_MAX} entries in the section ${section}`);
   }
 
   /** Returns the elements added to a section so far. */
@@ -53,16 +61,22 @@ export class CibBuilder {
     this.#notes.push({ offset, text });
   }
 
+  /** Like `note`, for something without which the cluster behaves differently. */
+  lose(offset: number, text: string): void {
+    this.#notes.push({ offset, text, isLoss: true });
+  }
+
   build(): ForeignCib {
     const sections = SECTIONS.filter((name) => this.of(name).length > 0);
     const children = sections.map((name) => element(name, 0, {}, this.of(name)));
-    const notes = this.#notes
-      .toSorted((a, b) => a.offset - b.offset)
-      .map(({ offset, text }) => `line ${this.#lines.positionAt(offset).line}: ${text}`);
+    const sorted = this.#notes.toSorted((a, b) => a.offset - b.offset);
+    const notes = sorted.map(
+      ({ offset, text }) => `line ${this.#lines.positionAt(offset).line}: ${text}`,
+    );
     // These formats name no schema. Use the newest one whose legacy spellings are upgraded.
     const schema = { "validate-with": "pacemaker-2.10" };
     const cib = element("cib", 0, schema, [element("configuration", 0, {}, children)]);
-    return { cib, notes };
+    return { cib, notes, losses: notes.filter((_, at) => sorted[at]!.isLoss) };
   }
 }
 

@@ -25,15 +25,20 @@ const BY_COMMAND = /^cli-(ban|prefer|standby)-/;
 export function importStates(
   policy: PolicyDefinition,
   placeOf: PlaceOf = NOWHERE,
-): ImportedOptions {
+): ImportedOptions & { readonly losses: readonly string[] } {
   const remarks: string[] = [];
+  const losses: string[] = [];
   const nodes = policy.nodes.map((node) => withoutStates(node, remarks, placeOf));
   const constraints = policy.constraints.filter((constraint) => {
     if (!BY_COMMAND.test(constraint.id)) return true;
-    if (constraint.kind === "location") remarks.push(commandFor(constraint, placeOf));
+    if (constraint.kind === "location") losses.push(commandFor(constraint, placeOf));
     return constraint.kind !== "location";
   });
-  return { policy: { ...policy, nodes, constraints }, remarks };
+  return {
+    policy: { ...policy, nodes, constraints },
+    remarks: [...remarks, ...losses.map((each) => `- ${each}`)],
+    losses,
+  };
 }
 
 function withoutStates(node: PolicyNode, remarks: string[], placeOf: PlaceOf): PolicyNode {
@@ -66,5 +71,5 @@ function commandFor(
   const promoted =
     role !== undefined && /^(promoted|master)$/i.test(role) ? " --role Promoted" : "";
   const what = [resource, target].filter((word) => word !== undefined).join(" ");
-  return `- ${id}${placeOf(id)} was set by hand; to keep that: paceline resource ${command} ${what}${promoted}`;
+  return `${id}${placeOf(id)} was set by hand; to keep that: paceline resource ${command} ${what}${promoted}`;
 }

@@ -1,3 +1,5 @@
+import { ImportRefusal } from "../import-refusal.ts";
+
 /** A section of a corosync.conf. */
 export interface CorosyncSection {
   readonly name: string;
@@ -17,9 +19,13 @@ interface OpenSection extends CorosyncSection {
   readonly sections: OpenSection[];
 }
 
+const SECTIONS_MAX = 1_000;
+const TOP_LEVEL = /^(totem|nodelist|quorum|logging)$/;
+
 /**
  * Parses a corosync.conf line by line, as corosync does (parse_section in exec/coroparse.c). It
- * recognizes `NAME {`, `KEY: VALUE`, `}` and whole-line comments, and ignores other lines.
+ * recognizes `NAME {`, `KEY: VALUE`, `}` and whole-line comments, and ignores other lines. Of the braces, only the last
+ * may be missing.
  */
 export function readCorosyncText(text: string): CorosyncSection {
   const root: OpenSection = { name: "", line: 0, values: [], sections: [] };
@@ -33,14 +39,23 @@ export function readCorosyncText(text: string): CorosyncSection {
     const colon = written.indexOf(":");
     if (brace >= 0) {
       const section = { name: written.slice(0, brace).trim(), line, values: [], sections: [] };
-      inner.sections.push(section);
+      if (inner !== root && (TOP_LEVEL.test(section.name) || section.name === inner.name))
+        throw neverClosed(inner);
+      if (inner.sections.push(section) > SECTIONS_MAX)
+        throw new ImportRefusal(line, `more than ${SECTIONS_MAX} sections`);
       open.push(section);
     } else if (colon >= 0) {
       const key = written.slice(0, colon).trim();
       inner.values.push({ key, value: written.slice(colon + 1).trim(), line });
     } else if (written.includes("}") && open.length > 1) open.pop();
+    else if (written === "}") throw new ImportRefusal(line, "this } closes nothing");
   }
+  if (open.length > 2) throw neverClosed(open.at(-1)!);
   return root;
+}
+
+function neverClosed({ name, line }: CorosyncSection): ImportRefusal {
+  return new ImportRefusal(line, `the section "${name}" is never closed`);
 }
 
 export function sectionsOf(section: CorosyncSection, name: string): readonly CorosyncSection[] {

@@ -1,10 +1,11 @@
 import { attribute, type XmlElement } from "../../core/xml/xml-element.ts";
 import { readXml } from "../../core/xml/xml-reader.ts";
 import { CibBuilder, element, type ForeignCib, type SectionName } from "../cib/cib-builder.ts";
+import { DEFINITIONS_MAX, limitCount } from "../import-refusal.ts";
 import { readAlert } from "./crm-alerts.ts";
 import { readColocation, readLocation, readOrder, readTicket } from "./crm-constraints.ts";
 import { CrmCursor, CrmSyntaxError, readValues } from "./crm-cursor.ts";
-import { type CrmLine, type CrmWord, readCrmLines } from "./crm-lines.ts";
+import { type CrmLine, readCrmLines } from "./crm-lines.ts";
 import {
   type CrmResource,
   readBundle,
@@ -12,6 +13,7 @@ import {
   readParts,
   readPrimitive,
 } from "./crm-resources.ts";
+import { modifyGroup, reportUnknown, withoutShell } from "./crm-session.ts";
 
 /**
  * Converts the output of `crm configure show` to a CIB (see crmsh/parse.py and `crm configure
@@ -20,30 +22,33 @@ import {
 export function readCrmConfigure(text: string): ForeignCib {
   const builder = new CibBuilder(text);
   const resources: CrmResource[] = [];
-  for (const line of readCrmLines(text)) {
-    const words = new CrmCursor(withoutShell(line.words));
+  const lines = readCrmLines(text);
+  limitCount(
+    text,
+    lines.map(({ start }) => start),
+    DEFINITIONS_MAX,
+    "commands",
+  );
+  for (const line of lines) {
+    const typed = withoutShell(line.words);
+    if (typed.length === 0) continue;
+    const words = new CrmCursor(typed);
     const command = words.take("a command").toLowerCase();
     try {
       const resource = readResource(words, command);
       if (resource !== undefined) resources.push(resource);
+      else if (command === "modgroup") modifyGroup(words, resources);
       else if (command === "xml") resources.push(...addXml(builder, text, line));
       else readOther(builder, words, command, line);
       if (!words.isDone && command !== "xml") words.fail(`${words.next} is not allowed here`);
     } catch (error) {
       if (!(error instanceof CrmSyntaxError)) throw error;
-      const name = line.words[1]?.text ?? "";
-      builder.note(error.offset, `${command} ${name} is left out: ${error.message}`);
+      const name = typed[1]?.text ?? "";
+      builder.lose(error.offset, `${command} ${name} is left out: ${error.message}`);
     }
   }
   builder.add("resources", ...placed(resources, builder));
   return builder.build();
-}
-
-/** Strips the prefix `crm configure` from a line copied from a shell. */
-function withoutShell(words: readonly CrmWord[]): readonly CrmWord[] {
-  const at = words.findIndex(({ text }) => text === "configure");
-  const isTyped = at > 0 && words.length > at + 1 && words[at - 1]?.text === "crm";
-  return isTyped ? words.slice(at + 1) : words;
 }
 
 function readResource(words: CrmCursor, command: string): CrmResource | undefined {
@@ -111,12 +116,7 @@ function readOther(builder: CibBuilder, words: CrmCursor, command: string, line:
       builder.add("acls", element("acl_role", line.start, {}));
       return;
     default:
-      // The line is probably a prompt or other text that was copied by accident.
-      builder.note(
-        line.start,
-        `${JSON.stringify(command)} is ignored: \`crm configure show\` prints no such line`,
-      );
-      words.rest();
+      reportUnknown(builder, command, words.rest(), line.start);
   }
 }
 
@@ -233,7 +233,7 @@ function placed(resources: readonly CrmResource[], builder: CibBuilder): XmlElem
       const member = memberOf(own, id);
       if (member !== undefined) return whole(member);
       const why = byId.has(id) ? `a ${own.name} can't hold it` : "there is no such resource";
-      builder.note(own.offset, `${id} of ${attribute(own, "id")} is left out: ${why}`);
+      builder.lose(own.offset, `${id} of ${attribute(own, "id")} is left out: ${why}`);
       return [];
     });
     return { ...own, children: [...own.children, ...inner] };

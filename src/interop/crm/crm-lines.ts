@@ -14,7 +14,7 @@ export interface CrmLine {
 
 /** Keywords that begin a command (`parser_for` in crmsh/parse.py). */
 const COMMANDS =
-  /^(node|primitive|group|clone|ms|master|rsc_template|bundle|location|coll?ocation|order|rsc_ticket|property|rsc_defaults|op_defaults|fencing[-_]topology|tag|alert|user|role|acl_target|acl_group|monitor|xml)$/i;
+  /^(node|primitive|group|clone|ms|master|rsc_template|bundle|location|coll?ocation|order|rsc_ticket|property|rsc_defaults|op_defaults|fencing[-_]topology|tag|alert|user|role|acl_target|acl_group|monitor|xml|modgroup|commit)$/i;
 
 /** Keywords that can only continue a command. */
 const PARTS =
@@ -66,7 +66,7 @@ export function readCrmLines(text: string): CrmLine[] {
 
 function continuesCommand(text: string, at: number): boolean {
   const [, indent = "", first = ""] = /^([ \t]*)([^\s\\]*)/.exec(text.slice(at, at + 200)) ?? [];
-  if (first === "" || first.startsWith("#")) return false;
+  if (first === "" || /^(#|crm\()/.test(first)) return false;
   return PARTS.test(first) || (indent !== "" && !COMMANDS.test(first));
 }
 

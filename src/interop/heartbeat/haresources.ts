@@ -1,6 +1,7 @@
 import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { CibBuilder, element, type ForeignCib, valueSet } from "../cib/cib-builder.ts";
+import { DEFINITIONS_MAX, limitCount } from "../import-refusal.ts";
 import type { HaCf } from "./ha-cf.ts";
 
 /** Adds the `checks` section that replaces Heartbeat's ipfail. */
@@ -33,13 +34,16 @@ export function readHaresources(text: string, cluster: HaCf | undefined): Foreig
   const nodes = new Map((cluster?.nodes ?? []).map((name) => [name, 0]));
   const isListed = nodes.size > 0;
   const hasCheck = (cluster?.pings.length ?? 0) > 0;
-  for (const { offset, words } of linesOf(text)) {
+  const lines = linesOf(text);
+  const offsets = lines.flatMap(({ offset, words }) => words.map(() => offset));
+  limitCount(text, offsets, DEFINITIONS_MAX, "nodes and resources");
+  for (const { offset, words } of lines) {
     const [name = "", ...resources] = words;
     const node = name.toLowerCase();
     const isKnown = nodes.has(node) || !isListed;
     if (!isKnown) {
       const known = [...nodes.keys()].join(", ");
-      builder.note(
+      builder.lose(
         offset,
         `${node} is not a node of the ha.cf: its resources prefer none (${known})`,
       );

@@ -71,7 +71,7 @@ export function addressesIn(
 function addressesOf(line: KeepalivedBlock, remarks: KeepalivedRemarks): VirtualAddress[] {
   const [ip = "", ...words] = line.words;
   if (!isAddress(ip)) {
-    remarks.leaveOut(line, "it is not an address", ip);
+    remarks.lose(line, "it is not an address", ip);
     return [];
   }
   const found: Record<string, string> = {};

@@ -131,14 +131,18 @@ export function trackedIn(
         remarks.leaveOut(line, why, `${kind} ${name}`);
         return [];
       };
+      const lose = (why: string): [] => {
+        remarks.lose(line, why, `${kind} ${name}`);
+        return [];
+      };
       // keepalived reads one name per line (vrrp_track.c, alloc_track_script).
       if (rest.length > 0 && rest[0] !== "weight") {
         return leaveOut(`keepalived ignores it for "${rest[0]}": each line may name only one`);
       }
       const weight = numberOf([{ ...line, words: rest }], "weight", WEIGHT, remarks);
-      if (rest.includes("reverse")) return leaveOut(REVERSED);
+      if (rest.includes("reverse")) return lose(REVERSED);
       const isFile = kind === "track_file" && checks.has(name);
-      if (isFile && (weight ?? checks.get(name)?.weight) !== 0) return leaveOut(FILE_WEIGHT);
+      if (isFile && (weight ?? checks.get(name)?.weight) !== 0) return lose(FILE_WEIGHT);
       if (kind === "track_interface") {
         if (name !== own) return [linkCheck(name, weight, checks)];
         return weight
@@ -147,9 +151,7 @@ export function trackedIn(
       }
       return checks.has(name)
         ? [{ check: name, weight }]
-        : leaveOut(
-            "its definition is left out, or does not precede this line as keepalived requires",
-          );
+        : lose("its definition is left out, or does not precede this line as keepalived requires");
     });
 }
 

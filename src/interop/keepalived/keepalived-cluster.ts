@@ -6,7 +6,7 @@ import { notifySetting } from "./keepalived-notify.ts";
 import { withPort } from "./keepalived-places.ts";
 import { placingOf, type Scored } from "./keepalived-scores.ts";
 import type { ImportedService } from "./keepalived-services.ts";
-import { trackingOf } from "./keepalived-tracking.ts";
+import { selfStoppingChecks, trackingOf } from "./keepalived-tracking.ts";
 import { uniqueId, unitsOf } from "./keepalived-units.ts";
 
 type Plain = Record<string, unknown>;
@@ -15,6 +15,7 @@ type Plain = Record<string, unknown>;
 export interface ImportedCluster {
   readonly plain: Plain;
   readonly remarks: readonly string[];
+  readonly losses: readonly string[];
 }
 
 /**
@@ -40,6 +41,8 @@ export function clusterOf(
     return [...placing.constraints, ...bansOf(unit, hosts, remarks)];
   });
   const checks = requiredChecks(tracked, resources);
+  const losses = selfStoppingChecks(tracked, checks);
+  remarks.push(...losses.map((each) => `- ${each}`));
   if (JSON.stringify([resources, checks]).includes("$PACELINE_NODE")) {
     remarks.push(
       "- the hosts have different scripts, which are selected by $PACELINE_NODE: update those commands when you add or rename a node",
@@ -64,6 +67,7 @@ export function clusterOf(
       ...(Object.keys(alerts).length > 0 ? { alerts } : {}),
     },
     remarks: [...new Set(remarks)],
+    losses,
   };
 }
 

@@ -87,7 +87,7 @@ function remarkUnused(blocks: readonly KeepalivedBlock[], remarks: KeepalivedRem
   const instances = new Set(named("vrrp_instance").map(({ words }) => words[1]));
   for (const line of linesOf(inner, "group")) {
     for (const member of line.words.filter((each) => !instances.has(each))) {
-      remarks.leaveOut(line, "there is no vrrp_instance of that name", member);
+      remarks.lose(line, "there is no vrrp_instance of that name", member);
     }
   }
 }
@@ -117,7 +117,7 @@ function instanceOf(
   const ownLink = isWatched || ignoresLink || nic === undefined ? [] : [linkCheck(nic, 0, checks)];
   for (const each of addresses.length === 0 ? inner : []) {
     if (!/^virtual_(routes|rules)$/.test(each.words[0] ?? "")) continue;
-    remarks.leaveOut(each, "a vip needs an address; use ocf:heartbeat:Route, or a notify script");
+    remarks.lose(each, "a vip needs an address; use ocf:heartbeat:Route, or a notify script");
   }
   const instance = {
     name,

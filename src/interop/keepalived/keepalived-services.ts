@@ -27,6 +27,9 @@ const SCHEDULERS: Readonly<Record<string, string | undefined>> = {
   ),
 };
 
+/** The others have no counterpart that chooses servers by the same measure. */
+const EQUIVALENT = /^(w?rr|w?lc|sh|mh)$/;
+
 /** keepalived's default for `persistence_timeout` without a value, in seconds. */
 const PERSISTENCE = 360;
 /** IPVS_WEIGHT_LIMIT. */
@@ -72,7 +75,7 @@ function withOwnServers(
     if (isOtherFamily && block.words[1] === "group") return false;
     const server = { address, port: isNat ? port : place.port };
     const why = reasonNotToForward(place, server, word === "sorry_server");
-    if (why !== undefined) remarks.leaveOut(each, why);
+    if (why !== undefined) remarks.lose(each, why);
     return why === undefined;
   });
   return { ...block, inner };
@@ -179,11 +182,14 @@ function modeOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks): 
 /** Converts a directive whose value is a scheduler of IPVS. */
 export function schedulerOf(place: KeepalivedBlock | undefined, remarks: KeepalivedRemarks): Plain {
   const [, algorithm = ""] = place?.words ?? ["", "wlc"];
-  const scheduler = SCHEDULERS[algorithm];
-  if (place !== undefined && !(algorithm in SCHEDULERS)) {
+  const isKnown = Object.hasOwn(SCHEDULERS, algorithm);
+  const scheduler = isKnown ? SCHEDULERS[algorithm] : undefined;
+  if (place !== undefined && !EQUIVALENT.test(algorithm)) {
     // Schedulers such as `fo` and `ovf` use one server at a time.
-    const why = "all servers get connections; configure a standby server as `sorry`";
-    remarks.say(place, `${algorithm} is left out: ${why}`);
+    const why = isKnown
+      ? `the service uses ${scheduler ?? "the default scheduler"} instead`
+      : "all servers get connections; configure a standby server as `sorry`";
+    remarks.lose(place, why, `${place.words[0]} ${algorithm}`);
   }
   return scheduler === undefined ? {} : { scheduler };
 }

@@ -1,3 +1,5 @@
+import { SERVICES_MAX } from "../import-refusal.ts";
+import { swallowingBlock } from "./keepalived-accounting.ts";
 import { type KeepalivedPlace, KeepalivedVariables, repeatedLine } from "./keepalived-variables.ts";
 
 /** A keepalived.conf statement with the statements nested in its braces. */
@@ -30,6 +32,8 @@ export type ReadIncluded = (pattern: string, from: KeepalivedSource) => readonly
 
 const INCLUDES_MAX = 100;
 const LINES_MAX = 200_000;
+/** A service may have an instance and a script beside it. */
+const BLOCKS_MAX = 3 * SERVICES_MAX;
 const DEPTH_MAX = 50;
 /** The maximum depth of variable expansion. */
 const VARIABLES_MAX = 10;
@@ -98,9 +102,12 @@ class Reader {
   end(file: string): KeepalivedText {
     const open = this.#path.at(-1)!;
     if (open !== this.#root && this.#errors.length === 0) {
-      this.#errors.push(
-        `${open.file || file}:${open.line}: the block "${open.words.join(" ")}" is never closed`,
-      );
+      const unclosed = this.#path.length > 2 ? open : swallowingBlock(open);
+      const { words, line, ...place } = unclosed ?? open;
+      const problem = `${place.file || file}:${line}: the block "${words.join(" ")}" is never closed`;
+      // keepalived accepts a file without its last brace.
+      if (unclosed === undefined) this.#remarks.add(`${problem}; check that the file is complete`);
+      else this.#errors.push(problem);
     }
     return {
       blocks: this.#root.inner,
@@ -210,6 +217,8 @@ class Reader {
       }
     }
     finish();
+    if (this.#root.inner.length > BLOCKS_MAX)
+      this.#refuse(origin, `more than ${BLOCKS_MAX} blocks at the top level`);
   }
 
   #include(pattern: string, origin: Origin): void {

@@ -85,5 +85,20 @@ function trackedOn(host: KeepalivedHost, unit: Unit, remarks: string[]): Map<str
 
 /** Builds the remark for a check that is omitted because it had no effect in keepalived. */
 export function ineffectiveCheckRemark(check: string, resource: string, reason: string): string {
-  return `- ${check} is left out: it never moved ${resource}, because ${reason}; to make the check move it: requires: ${check}`;
+  return `- ${check} is left out: its result never moved ${resource}, because ${reason}; to make the check move it: requires: ${check}`;
+}
+
+/** A command that names keepalived, a script file, or a program outside the system's directories. */
+const MAY_STOP_KEEPALIVED =
+  /keepalived|\.(sh|bash|py|pl)\b|(^|\s)\/(etc|opt|root|home|srv|data|usr\/local)\//;
+
+/** Describes the dropped checks that may have moved an address by stopping keepalived, whatever their result. */
+export function selfStoppingChecks(tracked: Plain, kept: Plain): string[] {
+  return Object.entries(tracked)
+    .filter(([name]) => !Object.hasOwn(kept, name))
+    .filter(([, check]) => MAY_STOP_KEEPALIVED.test(String((check as Plain)["command"])))
+    .map(
+      ([name]) =>
+        `the check ${name} is left out, but may have moved the address by stopping keepalived: if so, make it exit 1 instead, remove its weight, and import again`,
+    );
 }

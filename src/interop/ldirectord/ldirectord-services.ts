@@ -135,7 +135,7 @@ function serversIn(
   return (expanded.length === 0 ? [range] : expanded).flatMap((address) => {
     const target = { address, port: mode === "nat" ? port : service.port };
     const why = reasonNotToForward(service, target, name === "fallback");
-    if (why !== undefined) service.remarks.leaveOut(directive, why);
+    if (why !== undefined) service.remarks.lose(directive, why);
     return why ? [] : { address, port, directive, mode, weight: Number(weight), request, receive };
   });
 }

@@ -1,3 +1,4 @@
+import { DEFINITIONS_MAX, ImportRefusal, SERVICES_MAX } from "../import-refusal.ts";
 import type { KeepalivedRemarks } from "../keepalived/keepalived-remarks.ts";
 import type { KeepalivedBlock } from "../keepalived/keepalived-text.ts";
 
@@ -12,9 +13,12 @@ export function readDirectives(
 ): Directive[] {
   const top: Directive[] = [];
   let section: Directive[] | undefined;
+  let count = 0;
   for (const [index, raw] of text.split("\n").entries()) {
     const content = raw.replace(/("[^"]*")|#.*/g, "$1").trim();
     if (content === "") continue;
+    if (++count > DEFINITIONS_MAX)
+      throw new ImportRefusal(index + 1, `more than ${DEFINITIONS_MAX} directives`);
     const [, name, value = ""] = /^([a-z]+)6?\s*=\s*(.*)$/.exec(content) ?? [];
     const words = [name ?? "text", value.replace(/^"(.*)"$/, "$1")];
     const directive = { words, file, line: index + 1, inner: [] };
@@ -26,6 +30,12 @@ export function readDirectives(
       section.push(directive);
     } else top.push(directive);
   }
+  const excess = top[SERVICES_MAX];
+  if (excess !== undefined)
+    throw new ImportRefusal(
+      excess.line,
+      `more than ${SERVICES_MAX} services and global directives`,
+    );
   return top;
 }
 

@@ -30,6 +30,8 @@ const WITHOUT_EFFECT = [
   /^(constraint \w+|stonith level|node (attribute|utilization|unstandby.*))$/,
 ];
 
+const DEFINING = /^pcs (resource|stonith|constraint|property|tag)\b/;
+
 const CONVERTED_OPTIONS = /^(group|before|after|disabled|name|node)$/;
 
 const DEFAULT_OPERATIONS =
@@ -38,7 +40,7 @@ const DEFAULT_OPERATIONS =
 /** Converts pcs command lines (0.9 to 0.12) to the CIB that they would build. */
 export function readPcsCommands(text: string): PcsCommands {
   const state = new PcsClusterState(text);
-  for (const command of readPcsScript(text, (at, note) => state.builder.note(at, note))) {
+  for (const command of readPcsScript(text, state.builder)) {
     apply(state, command);
   }
   const built = state.build();
@@ -75,7 +77,8 @@ function apply(
     if (!(error instanceof PcsCommandError)) throw error;
     // The old cluster had fencing, so the definition must not be valid without it.
     if (/^pcs stonith (create|sbd)/.test(title)) state.properties["stonith-enabled"] ??= "true";
-    note(`${title} is left out: ${error.message}`);
+    const kind = DEFINING.test(title) ? "lose" : "note";
+    state.builder[kind](offset, `${title} is left out: ${error.message}`);
     return;
   }
   if (/^resource create .* (clone|promotable) (\S+ )*meta /.test(words.join(" "))) {

@@ -236,7 +236,7 @@ class PcsReader {
 
   #unknown({ text, offset }: PcsLine): void {
     const short = text.length > 60 ? `${text.slice(0, 60)}…` : text;
-    this.#builder.note(offset, `${JSON.stringify(short)} is left out: write it by hand`);
+    this.#builder.lose(offset, `${JSON.stringify(short)} is left out: write it by hand`);
   }
 }
 

@@ -74,7 +74,7 @@ class PcsJsonReader {
       }
     } else if ("nodes" in value) this.#nodes(value);
     else if ("meta_attributes" in value) this.#defaults(value);
-    else builder.note(this.#start, `this part is left out: ${Object.keys(value).join(", ")}`);
+    else builder.lose(this.#start, `this part is left out: ${Object.keys(value).join(", ")}`);
   }
 
   /** Builds an element positioned at its id in the text, because JSON.parse keeps no offsets. */

@@ -1,3 +1,6 @@
+import type { CibBuilder } from "../cib/cib-builder.ts";
+import { DEFINITIONS_MAX, ImportRefusal } from "../import-refusal.ts";
+
 /** A pcs command of a script or guide, split into words. Nothing is ever executed. */
 export interface ScriptCommand {
   /** The words after `pcs`. */
@@ -9,7 +12,10 @@ export interface ScriptCommand {
   readonly isConditional: boolean;
 }
 
-type Note = (offset: number, text: string) => void;
+type Notes = Pick<CibBuilder, "note" | "lose">;
+
+/** The total length of all substituted variables. */
+const EXPANSION_MAX = 1024 * 1024;
 
 /** `[root@node1 ~]# `, `root@node1:~# `, `node1:~ # `, `$ ` and the like. A lone `#` is ambiguous. */
 const PROMPT =
@@ -44,27 +50,28 @@ function matchAt(pattern: RegExp, text: string, at: number): string {
  * Finds the pcs commands in a shell script, a terminal session or a guide. `# pcs` is a root prompt
  * if no other line changes the cluster, and otherwise a comment.
  */
-export function readPcsScript(text: string, note: Note): ScriptCommand[] {
+export function readPcsScript(text: string, notes: Notes): ScriptCommand[] {
   const trimmed = text.replace(/\\([ \t]+)\n/g, "$1\\\n");
-  const plain = new ScriptReader(trimmed, false, () => {}).read();
+  const plain = new ScriptReader(trimmed, false, { note() {}, lose() {} }).read();
   const isScript =
     text.startsWith("#!") || plain.some(({ words }) => CHANGE.test(`pcs ${words.join(" ")}`));
-  return new ScriptReader(trimmed, !isScript, note).read();
+  return new ScriptReader(trimmed, !isScript, notes).read();
 }
 
 class ScriptReader {
   readonly #text: string;
   readonly #isHashPrompt: boolean;
-  readonly #note: Note;
+  readonly #notes: Notes;
   readonly #commands: ScriptCommand[] = [];
   /** Variables that have a literal value. */
   readonly #variables = new Map<string, string>();
   #depth = 0;
+  #expanded = 0;
 
-  constructor(text: string, isHashPrompt: boolean, note: Note) {
+  constructor(text: string, isHashPrompt: boolean, notes: Notes) {
     this.#text = text;
     this.#isHashPrompt = isHashPrompt;
-    this.#note = note;
+    this.#notes = notes;
   }
 
   read(): ScriptCommand[] {
@@ -102,7 +109,7 @@ class ScriptReader {
     }
     const comment = matchAt(/.*/y, text, at);
     if (/^# *(sudo +)?pcs /.test(comment) && CHANGE.test(comment)) {
-      this.#note(at, "a pcs command is left out: it is a comment");
+      this.#notes.note(at, "a pcs command is left out: it is a comment");
     }
     return at + comment.length;
   }
@@ -126,26 +133,28 @@ class ScriptReader {
       this.#variables.delete(/^(\w+)\+?=/.exec(word)?.[1] ?? "");
     }
     if (name !== undefined) {
-      const { words, unknown } = this.#expand([value]);
+      const { words, unknown } = this.#expand([value], offset);
       const isLiteral = unknown === undefined && !value.startsWith("(") && rest.length === 0;
       if (isLiteral && !isConditional) this.#variables.set(name, words.join(" "));
       else this.#variables.delete(name);
     }
-    const [path = "", ...options] = this.#expand([program]).words;
+    const [path = "", ...options] = this.#expand([program], offset).words;
     if (/^(\/\S*\/)?pcs$/.test(path)) {
       // Skips redirections and CIB files, whose names need not be literal.
       const own = rest.filter(
         (word, i) => !/^(\d?>|-f$)/.test(word) && !/^(\d?>+|-f)$/.test(rest[i - 1] ?? ""),
       );
-      const { words, unknown } = this.#expand(own);
+      const { words, unknown } = this.#expand(own, offset);
       this.#commands.push({ words: [...options, ...words], unknown, offset, isConditional });
+      if (this.#commands.length > DEFINITIONS_MAX)
+        throw ImportRefusal.at(this.#text, offset, `more than ${DEFINITIONS_MAX} commands`);
     } else if (second !== "" && CHANGE.test(written.join(" "))) {
-      this.#note(offset, "this line is left out: it is not a literal pcs command");
+      this.#notes.lose(offset, "this line is left out: it is not a literal pcs command");
     } else if (
       /^(op|meta|--group|--clone)$/.test(first) ||
       (/^([\w-]+=|--|(clone|promotable|then|with|set|rule)$)/.test(first) && this.#follows(offset))
     ) {
-      this.#note(
+      this.#notes.lose(
         offset,
         "this line is left out: if it continues a command, end the previous line with \\",
       );
@@ -159,7 +168,7 @@ class ScriptReader {
   }
 
   /** Removes quotes and substitutes variables. NUL marks the places where words are split. */
-  #expand(written: readonly string[]): Pick<ScriptCommand, "words" | "unknown"> {
+  #expand(written: readonly string[], offset: number): Pick<ScriptCommand, "words" | "unknown"> {
     let unknown: string | undefined;
     const substitute = (text: string, isQuoted: boolean) =>
       text.replace(
@@ -170,6 +179,9 @@ class ScriptReader {
           if (isQuoted && /^[“”‘’'<]/.test(whole)) return whole;
           const value = this.#variables.get(bare ?? braced);
           if (value === undefined) unknown ??= whole;
+          this.#expanded += value?.length ?? 0;
+          if (this.#expanded > EXPANSION_MAX)
+            throw ImportRefusal.at(this.#text, offset, "variables expand to more than 1 MiB");
           return (isQuoted ? value : value?.replace(/\s+/g, "\0")) ?? whole;
         },
       );

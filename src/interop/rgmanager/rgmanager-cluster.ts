@@ -3,6 +3,7 @@ import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
 import { isIp } from "../../model/network/ip-literal.ts";
 import { element, type ForeignCib, valueSet } from "../cib/cib-builder.ts";
 import type { CorosyncCluster, CorosyncNode } from "../corosync/corosync-conf.ts";
+import { DEFINITIONS_MAX, limitCount, SERVICES_MAX } from "../import-refusal.ts";
 import { addServices } from "./rgmanager-services.ts";
 import { RgmanagerSource } from "./rgmanager-source.ts";
 
@@ -11,6 +12,20 @@ export function readRgmanager(
   text: string,
   root: XmlElement,
 ): ForeignCib & { readonly corosync: CorosyncCluster } {
+  const all = [...descendants(root)];
+  const services = all.filter(({ name }) => name === "service");
+  limitCount(
+    text,
+    services.map(({ offset }) => offset),
+    SERVICES_MAX,
+    "services",
+  );
+  limitCount(
+    text,
+    all.map(({ offset }) => offset),
+    DEFINITIONS_MAX,
+    "elements",
+  );
   const source = new RgmanagerSource(text);
   const listed = source.elements(root, "clusternodes", "clusternode");
   const nodes = listed.map((node): CorosyncNode => {
@@ -96,7 +111,7 @@ function addFencing(source: RgmanagerSource, node: XmlElement, devices: readonly
     // The other devices of the method would not be enough by themselves.
     const unusable = uses.find(({ type }) => !/^fence_(?!manual$|pcmk$)/.test(type));
     if (unusable !== undefined) {
-      source.builder.note(
+      source.builder.lose(
         method.offset,
         `a fence method of ${target} is left out: ${unusable.name} has no agent that can fence`,
       );

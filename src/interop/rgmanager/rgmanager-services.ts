@@ -27,12 +27,12 @@ export function addServices(
     );
     const members = parts.filter((each) => each !== undefined);
     if (members.length === 0) {
-      builder.note(offset, `service ${id} is left out: it has no ip, fs, netfs or script`);
+      builder.lose(offset, `service ${id} is left out: it has no ip, fs, netfs or script`);
       continue;
     }
     const isComplete = members.length === parts.length;
     if (!isComplete) {
-      builder.note(
+      builder.lose(
         offset,
         `service ${id} is stopped, because some of its resources are left out: add them, then remove target-role`,
       );
@@ -51,7 +51,7 @@ export function addServices(
     // A probe outside the domain would find the other service's instance, and stop it.
     const ban = { score: "-INFINITY", "resource-discovery": script && "never" };
     if (domain !== undefined) addDomain(source, domain, id, nodes, ban);
-    else if (name !== undefined) builder.note(offset, `the failover domain ${name} does not exist`);
+    else if (name !== undefined) builder.lose(offset, `the failover domain ${name} does not exist`);
     const meta = givenValues("meta_attributes", `${id}-meta`, offset, {
       "target-role":
         source.flag(service, "autostart") !== false && isComplete ? undefined : "Stopped",

@@ -17,6 +17,9 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
   ["self_fence", "a node is fenced if a stop fails and fencing is enabled"],
 ]);
 
+/** A resource, and two kinds of constraint. */
+const LOSSES = new Set(["vm", "exclusive", "depend"]);
+
 /** Reads a cluster.conf and records what was read, so that everything else can be reported. */
 export class RgmanagerSource {
   readonly builder: CibBuilder;
@@ -67,7 +70,10 @@ export class RgmanagerSource {
     const label = `<${owner.name}>${name === undefined ? "" : ` ${name}`}`;
     const note = (subject: string, key: string) => {
       const why = ADVICE.get(key) ?? "it is not converted";
-      this.builder.note(owner.offset, `${subject} is left out: ${why}`);
+      this.builder[LOSSES.has(key) ? "lose" : "note"](
+        owner.offset,
+        `${subject} is left out: ${why}`,
+      );
     };
     if (read === undefined) {
       if (owner.attributes.length + owner.children.length > 0) note(label, owner.name);
