@@ -41,13 +41,19 @@ options { directory "${lab.directory}"; pid-file none; session-keyfile none;
   recursion no; dnssec-validation no; notify no; };
 zone "example.org" { type primary; file "zone"; ${policy} };`,
       );
-    write("zone", ZONE);
+    write("zone", `${ZONE}www 86400 ${type} ${one}\n`);
     const policy = /update-policy.*/.exec(example)![0];
     const named = lab.spawn(lab.clientNamespace, "named", ["-g", "-n1", "-c", configure(policy)]);
     const record = async () =>
       (await node2.exec("dig", "+short", "@10.77.0.250", "www.example.org", type)).stdout.trim();
     await startAll(lab);
     expect(await record()).toBe(one);
+    const query = ["+noall", "+answer", "@10.77.0.250", "www.example.org", type];
+    const ttl = async () => (await node2.exec("dig", ...query)).stdout.split(/\s+/)[1];
+    expect(await ttl()).toBe("30");
+    const longer = `server 10.77.0.250\nupdate add www.example.org 3600 ${type} ${one}\nsend\n`;
+    expect((await node2.exec("nsupdate", "-k", key, write("update", longer))).code).toBe(0);
+    await expect.poll(ttl, PATIENCE).toBe("30");
 
     const extra = write(
       "update",
