@@ -17,7 +17,10 @@ afterEach(() => {
 });
 
 /** A server that tells what it says of its trouble; undefined: that all is well. */
-function start(listen: string): {
+function start(
+  listen: string,
+  patienceMs = 300,
+): {
   server: MonitoringServer;
   next: () => Promise<MonitoringProblem | undefined>;
 } {
@@ -25,8 +28,11 @@ function start(listen: string): {
   let wake = (): void => undefined;
   const server = new MonitoringServer({
     retryMs: 20,
-    patienceMs: 300,
-    routes: new Map([["/", async (_, response) => send(response, 200, "text/plain", "hello")]]),
+    patienceMs,
+    routes: new Map([
+      ["/", async (_, response) => send(response, 200, "text/plain", "hello")],
+      ["/healthz/*", async (_, response) => send(response, 503, "text/plain", "a reason")],
+    ]),
     onTrouble: (problem) => {
       told.push(problem);
       wake();
@@ -103,13 +109,17 @@ test("a Unix socket works, and what cannot be served is refused", async () => {
   expect(await status({ path: "/else" })).toBe(404);
   expect(await status({ headers: { Host: "other.example" } })).toBe(403);
   expect(await status({ headers: { Origin: "http://other.example" } })).toBe(403);
+  expect(await status({ method: "OPTIONS" })).toBe(405);
+  const probe = { socketPath, path: "/healthz/web" };
+  expect(await ask({ ...probe, method: "OPTIONS" })).toEqual([503, "a reason"]);
+  expect(await ask({ ...probe, headers: { Host: "pool.example" } })).toEqual([503, "503\n"]);
   expect(await status({ headers: { "X-Long": "x".repeat(10_000) } })).toBe(431);
 });
 
-test("clients that say nothing do not keep others out for long", async () => {
+test("clients that say nothing keep no other out", async () => {
   const { port, release } = await freePort();
   await release();
-  start(`127.0.0.1:${port}`);
+  start(`127.0.0.1:${port}`, 60_000);
   const answer = () => ask({ port, host: "127.0.0.1" }).catch(() => undefined);
   const silent: Socket[] = [];
   closing.push(() => {
@@ -121,10 +131,8 @@ test("clients that say nothing do not keep others out for long", async () => {
     await once(socket, "connect");
   };
   await vi.waitFor(connectSilently, 30_000);
-  // Slots become free all the while, so fill them until a request is refused.
-  await vi.waitFor(async () => {
-    await Promise.all(Array.from({ length: 64 }, connectSilently));
-    expect(await answer()).toBeUndefined();
-  }, 30_000);
-  await expect.poll(answer).toEqual([200, "hello"]);
+  const closed = once(silent.at(-1)!.resume(), "close");
+  await Promise.all(Array.from({ length: 100 }, connectSilently));
+  expect(await answer()).toEqual([200, "hello"]);
+  await closed;
 });

@@ -14,10 +14,11 @@ test.each([
   ["status.example.org", true],
   ["node1.example.org.:9770", true],
   ["example.org.evil.net", false],
+  ["other.node1", false],
   ["badexample.org", false],
   ["127.0.0.1.evil.net:9770", false],
 ])("a request for %s is served: %s", (host, expected) => {
-  expect(isAllowedHost(host, ["node1", "example.org"])).toBe(expected);
+  expect(isAllowedHost(host, ["node1"], ["example.org"])).toBe(expected);
 });
 
 test.each([

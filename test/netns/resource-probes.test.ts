@@ -64,6 +64,9 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "haproxy", "curl"))(
     await formed(lab.nodes);
     await reaches("node1", "node2 node3");
     for (const path of ["db-set", "site", "w%65b?x=1"]) await answers(node1, path, "ok\n200");
+    const asPool = ["-sm10", "-X", "OPTIONS", "-H", "Host: pool.example"];
+    const url = "http://127.0.0.1:9770/healthz/web";
+    expect((await node1.exec("curl", ...asPool, url)).stdout).toBe("ok\n");
     await answers(node2, "web", "web on node2: not running\n503");
     await answers(node1, "web/replica", "web on node1: not a promotable resource\n503");
     for (const path of ["other", "db/primary", "%zz", ""])

@@ -10,6 +10,7 @@ import {
   nameOf,
 } from "../../monitoring/allowed-host.ts";
 import { ControlSocketInUse, removeStaleSocket } from "../control/control-server.ts";
+import { limitConnections } from "./connection-limit.ts";
 
 /** Handles one path: either read-only GET and HEAD requests, or POST requests. */
 export type MonitoringRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
@@ -31,7 +32,7 @@ export interface MonitoringProblem {
   readonly hint: string;
 }
 
-/** Enough for a few scrapers and open pages. Further connections are dropped. */
+/** Enough for a few scrapers and open pages. */
 const CONNECTIONS_MAX = 64;
 const HEADER_BYTES_MAX = 8 * 1024;
 
@@ -41,6 +42,12 @@ const SILENCE_MS: Millis = 30_000;
 
 /** A port that is in use may become free at any time. */
 const RETRY_MS: Millis = 5_000;
+
+/** Load balancers probe these paths with their pool's name as the Host, and HAProxy with OPTIONS. */
+const PROBES = /^\/healthz(\/|$)/;
+
+/** Answers to an unknown Host. Their text could be read through DNS rebinding. */
+const withoutText = new WeakSet<ServerResponse>();
 
 const HINTS: Readonly<Record<string, string>> = {
   EADDRINUSE:
@@ -67,7 +74,7 @@ export class MonitoringServer {
 
   /** `names` are accepted in the Host header, in addition to those in the settings. */
   configure(settings: MonitoringSettings | undefined, names: readonly string[]): void {
-    this.#names = [...names.map((name) => name.toLowerCase()), ...(settings?.hosts ?? [])];
+    this.#names = names.map((name) => name.toLowerCase());
     const isSame = settings?.listen === this.#settings?.listen;
     this.#settings = settings;
     if (isSame) return;
@@ -95,7 +102,7 @@ export class MonitoringServer {
       },
       (request, response) => void this.#answer(request, response),
     );
-    server.maxConnections = CONNECTIONS_MAX;
+    limitConnections(server, CONNECTIONS_MAX);
     server.setTimeout(SILENCE_MS, (socket) => socket.destroy());
     this.#server = server;
     const failed = (error: unknown): void => {
@@ -124,7 +131,11 @@ export class MonitoringServer {
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { host, origin } = request.headers;
-    if (!isAllowedHost(host, this.#names)) {
+    const [path = ""] = (request.url ?? "").split("?");
+    const isProbe = PROBES.test(path);
+    const isKnownHost = isAllowedHost(host, this.#names, this.#settings?.hosts ?? []);
+    if (!isKnownHost && isProbe) withoutText.add(response);
+    else if (!isKnownHost) {
       const name = nameOf(host);
       const hint = `if ${name} is this host, add it to the definition: monitoring: { hosts: [${name}] }`;
       refuse(response, 403, `nothing is served under this name; ${hint}`);
@@ -135,10 +146,11 @@ export class MonitoringServer {
       refuse(response, 403, "requests from other sites are refused");
       return;
     }
-    const [path = ""] = (request.url ?? "").split("?");
     const { routes, posts } = this.#options;
     const post = posts?.get(path);
-    const isReading = request.method === "GET" || request.method === "HEAD";
+    const isReading = ["GET", "HEAD", ...(isProbe ? ["OPTIONS"] : [])].includes(
+      request.method ?? "",
+    );
     if (post === undefined ? !isReading : request.method !== "POST") {
       response.setHeader("Allow", post === undefined ? "GET, HEAD" : "POST");
       refuse(response, 405, `this is for ${post === undefined ? "reading" : "changes"} only`);
@@ -166,13 +178,14 @@ export class MonitoringServer {
 /** Sends a complete response. */
 export function send(response: ServerResponse, status: number, type: string, text: string): void {
   if (response.headersSent || response.destroyed) return;
+  const body = withoutText.has(response) ? `${status === 200 ? "ok" : status}\n` : text;
   response.writeHead(status, {
     "Content-Type": type,
-    "Content-Length": Buffer.byteLength(text),
+    "Content-Length": Buffer.byteLength(body),
     "Cache-Control": "no-store",
     "X-Content-Type-Options": "nosniff",
   });
-  response.end(response.req.method === "HEAD" ? undefined : text);
+  response.end(response.req.method === "HEAD" ? undefined : body);
 }
 
 function refuse(response: ServerResponse, status: number, text: string): void {
