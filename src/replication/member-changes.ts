@@ -1,6 +1,7 @@
 /* A running primary changes its members, its durability and the floor (rule 2). */
 import type { DatabaseInstance } from "./database-instance.ts";
 import { type Confirmers, type CopyId, type DatabaseRecord, nodeOf } from "./database-record.ts";
+import { advanceFloor } from "./floor-advance.ts";
 import { eligibleMembers, preferredMembers, recordedConfirmers } from "./member-choice.ts";
 import { type Procedure, step, within } from "./replication-steps.ts";
 import { isHeldForFork } from "./vote-count.ts";
@@ -8,8 +9,6 @@ import { isHeldForFork } from "./vote-count.ts";
 const WITHOUT_REPLICA_MS = 2_000;
 const BECOMING_SYNC_MS = 10_000;
 const REMOVAL_MS = 1_000;
-const FLUSH_MS = 1_000;
-const FLOOR_INTERVAL_MS = 30_000;
 
 function mayCommitAlone({ settings, nodes }: DatabaseInstance): boolean {
   return settings.withoutReplica === "continue" || nodes.join() === settings.self;
@@ -38,7 +37,7 @@ export function* maintainMembers(db: DatabaseInstance): Procedure {
   else if (wanted.join() !== members.join() || !(yield* step("isAllowed", confirmersOf(db))))
     yield* changeMembers(db, wanted);
   else if (members.length > 0 && floor === undefined) yield* recordFloor(db);
-  else if (mode === "sync") yield* advanceFloor(db, current);
+  else if (mode === "sync") yield* advanceFloor(db);
   if (mode === "async" && db.settings.durability === "async") yield* limitLag(db);
 }
 
@@ -135,7 +134,7 @@ function* retireOthers(db: DatabaseInstance, next: readonly CopyId[]): Procedure
     (yield* step("allow", kept)) &&
     (yield* within(REMOVAL_MS, () => step("isEnforced", kept))) &&
     (yield* db.observe()) === "primary" &&
-    (yield* within(FLUSH_MS, () => step("haveFlushed", next, db.position!)))
+    (yield* within(REMOVAL_MS, () => step("haveFlushed", next, db.position!)))
   );
 }
 
@@ -143,24 +142,4 @@ function* retireOthers(db: DatabaseInstance, next: readonly CopyId[]): Procedure
 function* recordFloor(db: DatabaseInstance, fields: Partial<DatabaseRecord> = {}): Procedure {
   if (!(yield* step("checkpoint", String(db.record.serial)))) return;
   if ((yield* db.observe()) === "primary") yield* db.change({ ...fields, floor: db.position });
-}
-
-/**
- * A disk that is rolled back to a snapshot keeps its label, and looks as after a power loss. So the floor follows the
- * members, and a candidate that lacks older commits fails rule 4. The members' votes always reach such a floor.
- */
-function* advanceFloor(db: DatabaseInstance, current: readonly CopyId[]): Procedure {
-  const { engine, group, position, record } = db;
-  if (position === undefined || record.floor === undefined) return;
-  // A change of the record would withdraw the offer of a copy that awaits the operator's choice.
-  if (group.peers.some(({ phase }) => phase === "forked")) return;
-  if (!(yield* step("hasLasted", "floor-advanced", FLOOR_INTERVAL_MS))) return;
-  yield* step("forget", "floor-advanced");
-  const confirming = record.members.filter((each) => current.includes(each));
-  if (confirming.length === 0 || engine.includes(record.floor, position)) return;
-  const isStored = yield* within(FLUSH_MS, function* () {
-    for (const each of confirming) if (yield* step("haveFlushed", [each], position)) return true;
-    return false;
-  });
-  if (isStored) yield* db.change({ floor: position });
 }

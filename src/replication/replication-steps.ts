@@ -147,6 +147,7 @@ export type OriginCheck = { readonly kind: "same" | "forked" | "unproven" } | Un
  * `unpromoted`: the cluster has started or demoted this instance, and did not find it as a primary.
  * `adopting`: the server was a primary before there was a record. `unreplicated`: what its restart will discard.
  * `restarted`: it has seen no primary since its start. `demotion`: the nodes whose planned demotion was announced.
+ * `next-floor`: the record's epoch, and a position that all replicas had replayed then.
  */
 export type Mark =
   | "up"
@@ -160,6 +161,7 @@ export type Mark =
   | "unreplicated"
   | "restarted"
   | "demotion"
+  | "next-floor"
   | Timer;
 export type Timer =
   | "unanswered"
@@ -169,7 +171,7 @@ export type Timer =
   | "stalled"
   | "replay-behind"
   | "becoming-sync"
-  | "floor-advanced"
+  | "floor-measured"
   | "demotion-overdue"
   | "without-replica"
   | "job-failed";
@@ -240,6 +242,8 @@ export interface PrimarySteps {
   selectCurrent(copies: readonly CopyId[]): CopyId[];
   /** The least that one of these copies has yet to store, in the engine's `logUnit`; undefined if none is known to stream. */
   measureLag(copies: readonly CopyId[]): number | undefined;
+  /** The end of the log that a streaming replica has replayed, which its vote would reach. */
+  replayedBy(copy: CopyId, timeline: number): Position | undefined;
   haveFlushed(copies: readonly CopyId[], position: Position): boolean;
   /** Starts a checkpoint, or returns true if one with this tag has ended. All sessions then obey earlier settings. */
   checkpoint(tag?: string): boolean;

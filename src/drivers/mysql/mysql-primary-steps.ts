@@ -48,6 +48,10 @@ export function primarySteps(server: ServerObserver): Driven<PrimarySteps> {
         .map(({ kept }) => countMissing(positionOf(kept), end));
       return lags.length === 0 ? undefined : Math.min(...lags);
     },
+    replayedBy(copy) {
+      const replica = resident.replicas.streaming().find(({ id }) => id === shortId(copy));
+      return replica && server.dialect.gtids.positionOf(replica.applied);
+    },
     // An acknowledged commit may be missing from the position for a moment, but not from the log.
     async haveFlushed(copies) {
       const logged = server.primary?.logged;

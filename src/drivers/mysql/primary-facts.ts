@@ -43,6 +43,7 @@ export interface PrimaryFacts extends Histories {
 export interface ReplicaView {
   readonly id: string;
   readonly isConfirming: boolean;
+  readonly applied: History;
   /** The GTIDs that it keeps in any case. A replica that does not confirm may discard its relay log. */
   readonly kept: History;
   readonly received: History;
@@ -144,6 +145,7 @@ async function readReplica(
   return {
     id,
     isConfirming,
+    applied,
     received,
     receivedUpTo: status.receivedUpTo,
     kept: isConfirming ? received : applied,

@@ -77,6 +77,12 @@ export function primarySteps(
         .catch(() => []);
       return lag === undefined ? undefined : Number(lag);
     },
+    async replayedBy(copy, timeline) {
+      const query = `SELECT replay_lsn - '0/0' FROM ${WAL_SENDERS}
+        WHERE application_name = ${pg.escapeLiteral(applicationOf(copy))} AND replay_lsn IS NOT NULL`;
+      const [[bytes] = []] = await server.sql([query]).catch(() => []);
+      return bytes === undefined ? undefined : `${timeline}:${bytes}`;
+    },
     haveFlushed(copies, position) {
       const conditions = copies.map(
         (each) => `EXISTS (SELECT FROM ${WAL_SENDERS}

@@ -41,7 +41,7 @@ export interface PrimaryFacts {
 }
 
 /** The views pg_stat_replication and pg_stat_activity read pg_authid, and would wait for a lock on it. */
-export const WAL_SENDERS = `(SELECT a.application_name, w.state, w.flush_lsn, w.sync_priority
+export const WAL_SENDERS = `(SELECT a.application_name, w.state, w.flush_lsn, w.replay_lsn, w.sync_priority
   FROM pg_stat_get_wal_senders() w JOIN pg_stat_get_activity(NULL) a USING (pid)) senders`;
 
 /** The receiver is read first: once it is gone, the received position is final. */

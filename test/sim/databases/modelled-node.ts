@@ -1,5 +1,5 @@
 import type { Random } from "../../../src/core/random.ts";
-import type { DatabaseRecord } from "../../../src/replication/database-record.ts";
+import { type DatabaseRecord, nodeOf } from "../../../src/replication/database-record.ts";
 import type { HostSteps, Job, Steps } from "../../../src/replication/replication-steps.ts";
 import {
   type Disk,
@@ -211,6 +211,14 @@ export class ModelledNode {
       isEnforced: (confirmers) => String(this.server?.enforced) === String(confirmers),
       selectCurrent: (copies) => copies.filter(isCurrent),
       measureLag: (copies) => (copies.some(isCurrent) ? 0 : undefined),
+      replayedBy: (copy) => {
+        const replica = world.reach(nodeOf(copy), nodeOf(copy));
+        const isStreaming =
+          replica?.upstream?.copy === copy && world.reach(nodeOf(copy), this.name) !== undefined;
+        return isStreaming && replica.upstream?.node === this.name
+          ? positionOf(replica.applied)
+          : undefined;
+      },
       haveFlushed: (copies, position) =>
         copies.every((each) => flushedBy(each) >= indexOf(position)),
       checkpoint: (tag) =>

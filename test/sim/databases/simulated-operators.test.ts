@@ -80,6 +80,13 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
     expect(failOver(replicas[0])).toBe(replicas[0].name);
   });
 
+  test("the floor does not pass a replica that is slow to replay", () => {
+    const { db, replicas } = running();
+    replicas[0].server!.isReplayHeld = true;
+    db.runFor(45_000);
+    expect(replicas[0].attributes["paceline-replication-db"]).toContain("takeover=yes");
+  });
+
   test("an idle database leaves its record alone", () => {
     const { db } = running();
     db.clientsArePaused = true;
