@@ -45,6 +45,8 @@ describe("losses", () => {
     ["crm", `${CRM}colocaton c inf: fs ip`, "did you mean colocation?"],
     ["crm", `${CRM}primitive web`, "line 4: primitive web is left out"],
     ["crm", `${CRM}delete ip`, 'line 4: "delete" is left out'],
+    ["crm", `${CRM}crm(live)resource# ban ip a`, 'line 4: "ban" is left out'],
+    ["keepalived", `${instance()}include absent.d/*.conf`, "copy its directory"],
     ["crm", `${CRM}modgroup g add ip`, "no earlier line defines the group g"],
     ["crm", `${CRM}node a\nlocation cli-ban-fs-on-a fs -inf: a`, "paceline resource ban fs a"],
     ["pcs", `${PCS}pcs resource create ip Dummy fake=$UNSET`, "line 3: pcs resource create ip"],
@@ -127,9 +129,16 @@ describe("listings", () => {
   ])("%s: prompts change nothing", async (format, text) => {
     const clean = await imported(format, text);
     for (const prompt of ["[root@a ~]# ", "root@a:/etc# ", "a:~ # "]) {
-      const { out, err } = await imported(format, `${prompt}cat file\n${text}${prompt}`);
+      const { out, err } = await imported(
+        format,
+        `${prompt}cat file\n${text}${prompt}exit\n${prompt}`,
+      );
       expect([settings(out), err]).toEqual([settings(clean.out), clean.err]);
     }
+  });
+
+  test("a long line that resembles a prompt is read at once", async () => {
+    expect((await imported("crm", `${CRM}$${" ".repeat(1_000_000)}x`)).exit).toBe(0);
   });
 
   test("a crm session gives the definition that it builds", async () => {

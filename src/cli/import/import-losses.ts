@@ -6,11 +6,9 @@ import { reportDiagnostics } from "../simulate/cib-diagnostics.ts";
 
 const SHOWN_MAX = 50;
 
-function isLoss({ code, message }: Diagnostic): boolean {
-  return (
-    /^CIB_(UNKNOWN_ELEMENT|ONE_TOO_MANY)$/.test(code) ||
-    message.endsWith("its constraint is ignored")
-  );
+/** Pacemaker ignores such an element too, or the constraint with such a pattern. */
+function isLoss({ code }: Diagnostic): boolean {
+  return /^CIB_(UNKNOWN_ELEMENT|ONE_TOO_MANY|BAD_PATTERN)$/.test(code);
 }
 
 /** Prints the diagnostics of a CIB, except for its losses, which it returns. */

@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { KeepalivedSource } from "../../interop/keepalived/keepalived-text.ts";
@@ -36,6 +36,10 @@ export class KeepalivedFiles {
     const beside = resolve(dirname(from.file), relative(from.directory, onHost));
     const places = isAbsolute(pattern) ? [beside, onHost] : [beside];
     const found = places.map(filesOf).find((files) => files.length > 0) ?? [];
+    if (!places.some((place) => existsSync(dirname(place))))
+      this.doubts.add(
+        `the include ${pattern} of ${owner.host} is left out: copy its directory beside ${from.file}`,
+      );
     for (const file of found) {
       const first = this.#owners.get(file) ?? owner;
       this.#owners.set(file, first);

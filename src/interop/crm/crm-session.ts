@@ -10,7 +10,10 @@ import type { CrmResource } from "./crm-resources.ts";
 const WITHOUT_EFFECT =
   /^(commit|verify|show|configure|up|cd|end|back|exit|quit|bye|help|status|simulate|ptest)$/;
 
-const CHANGES = "delete rename erase load monitor set edit filter default-timeouts".split(" ");
+const CHANGES =
+  "delete rename erase load monitor set edit filter default-timeouts ban move migrate stop unmanage".split(
+    " ",
+  );
 const DEFINITIONS = "primitive group clone location colocation order property modgroup".split(" ");
 
 /** Strips a prompt such as `crm(live)configure#`, or the words up to `crm configure`. */
