@@ -39,15 +39,3 @@ function accountForValues(block: KeepalivedBlock, remarks: KeepalivedRemarks): v
     remarks.lose(stray, `it is inside ${word}; check the braces`);
   }
 }
-
-/** Finds the block that lacks its closing brace, by a directive within it that belongs to an outer block. */
-export function swallowingBlock(
-  block: KeepalivedBlock,
-  outer: readonly string[] = ROOT.converted,
-): KeepalivedBlock | undefined {
-  const own = BLOCKS.get(block.words[0] ?? "")?.converted ?? [];
-  const isStray = ({ words: [word = ""] }: KeepalivedBlock): boolean =>
-    outer.includes(word) && !own.includes(word);
-  if (block.inner.some(isStray)) return block;
-  return block.inner.map((each) => swallowingBlock(each, [...outer, ...own])).find(Boolean);
-}

@@ -1,5 +1,5 @@
 import { SERVICES_MAX } from "../import-refusal.ts";
-import { swallowingBlock } from "./keepalived-accounting.ts";
+import { BLOCKS, ROOT } from "./keepalived-keywords.ts";
 import { type KeepalivedPlace, KeepalivedVariables, repeatedLine } from "./keepalived-variables.ts";
 
 /** A keepalived.conf statement with the statements nested in its braces. */
@@ -235,6 +235,18 @@ class Reader {
     }
     for (const source of found) this.read(source);
   }
+}
+
+/** Finds the block that lacks its closing brace, by a directive within it that belongs to an outer block. */
+function swallowingBlock(
+  block: KeepalivedBlock,
+  outer: readonly string[] = ROOT.converted,
+): KeepalivedBlock | undefined {
+  const own = BLOCKS.get(block.words[0] ?? "")?.converted ?? [];
+  const isStray = ({ words: [word = ""] }: KeepalivedBlock): boolean =>
+    outer.includes(word) && !own.includes(word);
+  if (block.inner.some(isStray)) return block;
+  return block.inner.map((each) => swallowingBlock(each, [...outer, ...own])).find(Boolean);
 }
 
 /**
