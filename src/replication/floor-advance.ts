@@ -1,6 +1,6 @@
 /*
- * A disk that is rolled back to a snapshot keeps its label, and looks as after a power loss. So the floor follows the
- * replicas, and a candidate that lacks older commits fails rule 4. The new floor must not hinder any other candidate.
+ * A disk that is rolled back to a snapshot keeps its label, and looks like one that has lost power. So the floor follows
+ * the replicas, and a candidate that lacks older commits fails rule 4. The new floor must not hinder any other candidate.
  */
 import type { Position } from "./database-engine.ts";
 import type { DatabaseInstance } from "./database-instance.ts";

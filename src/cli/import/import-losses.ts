@@ -43,7 +43,7 @@ export function reportLosses(
   if (losses.length === 0 || !isStrict) return true;
   context.err(
     `error: the import left out ${countText(losses.length, "part")} of the configuration (--strict)\n` +
-      "→ correct the input, or add them to the definition by hand\n",
+      "→ correct the input, or add what is missing to the definition\n",
   );
   return false;
 }
