@@ -3,7 +3,7 @@
 use strict;
 use warnings;
 
-# include/linux/socket.h, include/uapi/linux/{netlink,rtnetlink,if_addr,sockios}.h
+# include/linux/socket.h, include/uapi/linux/{netlink,rtnetlink,if_addr,if_link,ip,sockios}.h
 my ($AF_INET, $AF_INET6, $AF_NETLINK, $SOCK_RAW) = (2, 10, 16, 3);
 my ($ERROR, $DONE, $NEW_ADDRESS, $DELETE_ADDRESS, $GET_ADDRESS, $GET_ROUTE) = (2, 3, 20, 21, 22, 26);
 my ($REQUEST, $ACK, $DUMP, $EXCLUSIVE, $CREATE) = (0x1, 0x4, 0x300, 0x200, 0x400);
@@ -13,6 +13,7 @@ my ($RTA_DST, $RTA_OIF, $RTN_UNICAST) = (1, 4, 1);
 my ($IFA_F_NODAD, $FOREVER) = (0x02, 0xffffffff);
 my ($IFA_FLAGS, $IFA_F_NOPREFIXROUTE, $REPLACE) = (8, 0x200, 0x100);
 my ($NEW_ROUTE, $RTA_PRIORITY, $RTA_EXPIRES, $TABLE_MAIN, $RTPROT_BOOT) = (24, 6, 23, 254, 3);
+my ($SET_LINK, $IFLA_AF_SPEC, $IFLA_INET_CONF, $PROMOTE_SECONDARIES) = (19, 26, 1, 20);
 my ($GET_NAME, $GET_INDEX, $GET_FLAGS) = (0x8910, 0x8933, 0x8913);
 my ($IFF_LOOPBACK, $IFF_POINTOPOINT, $IFF_NOARP) = (0x8, 0x10, 0x80);
 my ($EINTR, $EEXIST, $ENODEV, $EADDRNOTAVAIL) = (4, 17, 19, 99);
@@ -52,6 +53,15 @@ sub delete_address {
 	my $message = address_message($bytes, $prefix, 0, $index) . attribute($IFA_LOCAL, $bytes);
 	my $error = request($DELETE_ADDRESS, $ACK, $message);
 	return $error == $EADDRNOTAVAIL ? 0 : $error;
+}
+
+# Turns that setting of an interface on without /proc/sys, which is read-only in containers (inet_set_link_af in
+# net/ipv4/devinet.c).
+sub promote_secondaries {
+	my $index = index_of($_[0]) or return;
+	my $setting = pack('L', 1);
+	$setting = attribute($_, $setting) for $PROMOTE_SECONDARIES, $IFLA_INET_CONF, $AF_INET, $IFLA_AF_SPEC;
+	request($SET_LINK, $ACK, pack('x4 i x8', $index) . $setting);
 }
 
 # renew_address BYTES MESSAGE SECONDS: sends back the kernel's own description, to keep the other attributes.

@@ -31,6 +31,8 @@ export type AddressOutput =
   | { readonly kind: "found"; readonly resource: string; readonly address: string }
   /** A link has returned, and neighbours may have cached another node's MAC address meanwhile. */
   | { readonly kind: "announce" }
+  /** The instance's address has displaced the host's own as the source, and its agent must move it back. */
+  | { readonly kind: "yield"; readonly resource: string }
   /** A route is missing. Routes are polled, because their changes cause no event. */
   | { readonly kind: "read-routes" }
   | Note;

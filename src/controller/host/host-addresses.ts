@@ -13,6 +13,7 @@ import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { AddressAnnouncer } from "./address-announcer.ts";
 import { type AddressOutput, AddressWatch } from "./address-watch.ts";
+import { SourceAddresses } from "./source-addresses.ts";
 import { StrayAddresses } from "./stray-addresses.ts";
 
 /**
@@ -38,6 +39,7 @@ export class HostAddresses {
   isPutOff = false;
 
   readonly strays = new StrayAddresses();
+  readonly sources = new SourceAddresses();
   readonly announcer = new AddressAnnouncer();
   /** The addresses that this node has released since it lost quorum. */
   released: "quick" | "all" | undefined;
@@ -52,7 +54,11 @@ export class HostAddresses {
 
   /** When the next scan is due if nothing changes. */
   lookDueAt(): Instant | undefined {
-    return earliest([this.watch.nextDeadline(), this.strays.nextDeadline()]);
+    return earliest([
+      this.watch.nextDeadline(),
+      this.strays.nextDeadline(),
+      this.sources.nextDeadline(),
+    ]);
   }
 }
 
@@ -93,6 +99,7 @@ export function settleAddresses(
   carryOut(node, addresses.announcer, [
     ...addresses.watch.look(now, facts),
     ...addresses.strays.look(now, facts),
+    ...addresses.sources.look(now, facts),
   ]);
 }
 
@@ -116,6 +123,9 @@ function carryOut(
         break;
       case "announce":
         announcer.request(node.now, "link");
+        break;
+      case "yield":
+        node.events.add("lrm", { kind: "announce", mode: "yield", resources: [output.resource] });
         break;
       case "restore":
         restore(node, output.resource, output.address);

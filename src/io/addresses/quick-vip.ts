@@ -134,6 +134,7 @@ export class QuickVip {
   }
 
   async #announceAgain(params: VipParams, mode: string | undefined): Promise<number | undefined> {
+    if (mode === "yield") return undefined;
     if (mode === "cancel")
       for (const { stateFile } of params.targets) this.#announcements.end(stateFile);
     const places = await this.#look(params.targets);

@@ -4,10 +4,18 @@ import type { InterfaceState } from "../../model/network/network-state.ts";
 export type IpLine =
   | { readonly kind: "link"; readonly index: number; readonly link: LinkLine }
   | { readonly kind: "link-gone"; readonly index: number }
-  | { readonly kind: "address"; readonly index: number; readonly address: string }
+  | {
+      readonly kind: "address";
+      readonly index: number;
+      readonly address: string;
+      readonly rank: Rank;
+    }
   | { readonly kind: "address-gone"; readonly index: number; readonly address: string };
 
-type LinkLine = Omit<InterfaceState, "addresses">;
+type LinkLine = Omit<InterfaceState, "addresses" | "sources">;
+
+/** A global IPv4 address is primary if it is the first of its subnet on the interface, and otherwise secondary. */
+type Rank = "primary" | "secondary" | "other";
 
 /**
  * Reads a line; undefined for one that says neither. Examples (iproute2 6.1; the same since 2.6):
@@ -40,7 +48,13 @@ export function readIpLine(line: string): IpLine | undefined {
     return { kind: "link", index, link };
   }
   const address = withPrefix(shown!);
-  return { kind: deleted === undefined ? "address" : "address-gone", index, address };
+  if (deleted !== undefined) return { kind: "address-gone", index, address };
+  return { kind: "address", index, address, rank: rankOf(line) };
+}
+
+function rankOf(line: string): Rank {
+  if (!/ inet .* scope global /.test(line)) return "other";
+  return line.includes(" scope global secondary ") ? "secondary" : "primary";
 }
 
 /** ip leaves out the prefix length of a host address with a peer, and prints the peer's instead. */
@@ -52,7 +66,7 @@ function withPrefix(shown: string): string {
 /** The interfaces with their addresses, kept up to date line by line. */
 export class InterfaceTable {
   #links = new Map<number, LinkLine>();
-  #addresses = new Map<number, Set<string>>();
+  #addresses = new Map<number, Map<string, Rank>>();
 
   /** Replaces the table with a complete listing. */
   replace(lines: readonly IpLine[]): void {
@@ -63,7 +77,7 @@ export class InterfaceTable {
 
   apply(line: IpLine): void {
     const { index } = line;
-    const addresses = this.#addresses.get(index) ?? new Set();
+    const addresses = this.#addresses.get(index) ?? new Map<string, Rank>();
     this.#addresses.set(index, addresses);
     switch (line.kind) {
       case "link":
@@ -74,7 +88,9 @@ export class InterfaceTable {
         this.#addresses.delete(index);
         break;
       case "address":
-        addresses.add(line.address);
+        // A promoted address becomes the last primary one (__inet_del_ifa in Linux's net/ipv4/devinet.c).
+        if (addresses.get(line.address) !== line.rank) addresses.delete(line.address);
+        addresses.set(line.address, line.rank);
         break;
       case "address-gone":
         addresses.delete(line.address);
@@ -89,7 +105,15 @@ export class InterfaceTable {
       .map(([index, { isLocal = false, ...link }]) => ({
         ...link,
         ...(isLocal && !answersForAll ? { isLocal } : {}),
-        addresses: [...this.#addresses.get(index)!].sort(),
+        addresses: [...this.#addresses.get(index)!.keys()].sort(),
+        ...sourcesOf(this.#addresses.get(index)!),
       }));
   }
+}
+
+function sourcesOf(addresses: ReadonlyMap<string, Rank>): Pick<InterfaceState, "sources"> {
+  const sources = ["primary", "secondary"].flatMap((rank) =>
+    [...addresses.keys()].filter((address) => addresses.get(address) === rank),
+  );
+  return sources.length < 2 ? {} : { sources };
 }

@@ -1,8 +1,9 @@
 /**
  * How the action `announce` of the agent vip differs from its default, which repeats the announcements of a start.
  * `once` sends one announcement and `probe` none; both look for another holder. `cancel` ends pending repetitions.
+ * `yield` sends nothing, and moves the IPv4 addresses behind the others of their interface, so that they are not its source.
  */
-export type AnnounceMode = "once" | "probe" | "cancel";
+export type AnnounceMode = "once" | "probe" | "cancel" | "yield";
 
 /** The meta variable that passes the mode to the agent. */
 export const ANNOUNCE_MODE = "CRM_meta_announce";

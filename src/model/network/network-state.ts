@@ -14,6 +14,8 @@ export interface InterfaceState {
   readonly isLocal?: boolean;
   /** Each with its prefix length: 10.0.0.1/24. */
   readonly addresses: readonly string[];
+  /** Its global IPv4 addresses, in the order in which the kernel considers them as a source; absent with fewer than two. */
+  readonly sources?: readonly string[];
 }
 
 export interface RouteState {
