@@ -42,14 +42,18 @@ export class Sandbox {
     return env;
   }
 
+  /** Creates a namespace, and returns its name. */
+  host(suffix: string): string {
+    const name = `pcl${process.pid}${suffix}`;
+    ip(`netns add ${name}`);
+    this.#namespaces.push(name);
+    ip(`-n ${name} link set lo up`);
+    return name;
+  }
+
   /** Two namespaces, joined by a wire with the ends `eth0` and `eth1`, addresses .1 and .2. */
   wire(): [string, string] {
-    const [a, b] = [`pcl${process.pid}a`, `pcl${process.pid}b`];
-    for (const name of [a, b]) {
-      ip(`netns add ${name}`);
-      this.#namespaces.push(name);
-      ip(`-n ${name} link set lo up`);
-    }
+    const [a, b] = [this.host("a"), this.host("b")];
     ip(`-n ${a} link add eth0 type veth peer name eth1 netns ${b}`);
     const ends = [
       [a, "eth0", "1"],
