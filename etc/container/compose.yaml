@@ -6,8 +6,8 @@ services:
     network_mode: host
     cap_add: [NET_ADMIN, NET_RAW, SYS_NICE]
     volumes:
-      - /etc/paceline:/etc/paceline
-      - /var/lib/paceline:/var/lib/paceline
+      - /etc/paceline:/etc/paceline:z
+      - /var/lib/paceline:/var/lib/paceline:z
     restart: always
     # A stop first moves the resources to other nodes.
     stop_grace_period: 5m

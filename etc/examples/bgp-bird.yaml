@@ -1,4 +1,4 @@
-# A moving address and an anycast address, announced by BIRD 2; keep the ones that you need. Run BIRD 2
+# A moving address and an anycast address, announced by BIRD 2 or 3; keep the ones that you need. Run BIRD
 # on every node, outside the cluster, with bgp-bird.conf. See `paceline help addresses`.
 cluster: racks
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: 10.0.0.3 }
@@ -17,7 +17,7 @@ templates:
     agent: provider-address
     params:
       kind: command
-      assign: birdc reload out uplink
+      assign: "true" # BIRD exports a new address without a command.
       holder: >-
         if birdc show route "$ADDRESS" export uplink
         | grep -q "^$ADDRESS "; then echo "$TARGET"; fi

@@ -8,9 +8,14 @@
   ansible.builtin.import_tasks: healthy.yml
   when: paceline_active.rc == 0
 
+- name: Look for zypper
+  ansible.builtin.stat:
+    path: /usr/bin/zypper
+  register: paceline_zypper
+
 - name: Install the package, which restarts a running daemon
   ansible.builtin.command:
-    argv: "{{ paceline_commands[paceline_format].install }}"
+    argv: "{{ paceline_installers[paceline_installer] + [paceline_upload] }}"
   environment:
     DEBIAN_FRONTEND: noninteractive
   changed_when: true

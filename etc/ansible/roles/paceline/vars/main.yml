@@ -5,8 +5,12 @@ paceline_commands:
   .deb:
     offered: [dpkg-deb, --show, "--showformat=${Version} installed", "{{ paceline_upload }}"]
     installed: [dpkg-query, --show, "--showformat=${Version} ${db:Status-Status}", paceline]
-    install: [apt-get, install, --yes, -o, "Dpkg::Options::=--force-confold", "{{ paceline_upload }}"]
   .rpm:
     offered: [rpm, --query, --package, "{{ paceline_upload }}"]
     installed: [rpm, --query, paceline]
-    install: [dnf, install, --assumeyes, "{{ paceline_upload }}"]
+paceline_installers:
+  apt: [apt-get, install, --yes, -o, "Dpkg::Options::=--force-confold"]
+  dnf: [dnf, install, --assumeyes]
+  # Like dnf, accept a local file without a signature, and an older version.
+  zypper: [zypper, --non-interactive, install, --allow-unsigned-rpm, --oldpackage]
+paceline_installer: "{{ 'apt' if paceline_format == '.deb' else 'zypper' if paceline_zypper.stat.exists else 'dnf' }}"
