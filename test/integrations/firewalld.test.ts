@@ -75,10 +75,7 @@ describe.skipIf(lacks(NAMESPACES, "firewalld", "busctl", "nft", "socat", "ping")
       for (const [command, open] of [
         ["--zone trusted --change-interface eth0", ADDRESSES],
         ["--remove-interface eth0 --zone trusted", []],
-        [
-          "--permanent --zone trusted --add-interface eth0; firewall-cmd --reload",
-          ADDRESSES,
-        ],
+        ["--permanent --zone trusted --add-interface eth0; firewall-cmd --reload", ADDRESSES],
       ] as const) {
         await host.shell(`firewall-cmd ${command}`);
         await expect.poll(connected, PATIENCE).toEqual(open);
