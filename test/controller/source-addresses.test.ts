@@ -64,3 +64,11 @@ test("attempts without effect back off, and cause a warning until the order is r
   ]);
   expect(watch.nextDeadline()).toBeUndefined();
 });
+
+test("a program that undoes the order causes no busy loop", () => {
+  const watch = new SourceAddresses();
+  watch.look(0, facts(DISPLACED));
+  watch.look(10, facts("10.0.0.1/24 10.0.0.100/24"));
+  expect(watch.look(20, facts(DISPLACED))).toEqual([]);
+  expect(watch.nextDeadline()).toBe(1_000);
+});

@@ -31,8 +31,9 @@ export class SourceAddresses {
   look(now: Instant, facts: AddressFacts): AddressOutput[] {
     const found = displacingInstances(facts);
     const outputs: AddressOutput[] = [];
-    for (const [resource, { count }] of this.#attempts) {
-      if (found.has(resource)) continue;
+    for (const [resource, { count, retryAt }] of this.#attempts) {
+      // The pause outlasts a success, in case another program also moves its address to the end.
+      if (found.has(resource) || (now < retryAt && count <= QUIET_ATTEMPTS)) continue;
       this.#attempts.delete(resource);
       if (count > QUIET_ATTEMPTS) outputs.push(warning(resource, undefined));
     }
