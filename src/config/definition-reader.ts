@@ -9,6 +9,7 @@ import { serviceAttribute } from "../model/definition/service-definition.ts";
 import { unsupportedParts } from "../model/definition/unsupported.ts";
 import { checkAddressCount } from "./checks/address-count-checks.ts";
 import { checkAttributes, checkUnusedChecks } from "./checks/attribute-checks.ts";
+import { checkElasticAddresses } from "./checks/elastic-address-checks.ts";
 import { checkInheritedAddresses } from "./checks/inherited-addresses.ts";
 import { findRestartingClones } from "./checks/interleave-checks.ts";
 import { checkNodes, checkTransport } from "./checks/node-checks.ts";
@@ -199,6 +200,7 @@ function checkSections(
   checkInheritedAddresses(context, sections);
   checkVirtualMacs(context, sections);
   checkProviderAddresses(context, sections, nodes);
+  checkElasticAddresses(context, sections);
   checkAddressCount(context, sections.resources);
   checkNames(context, sections.resources, sections.templates, sections.tags);
   // Use the keys as written, so that an unreadable entry is not also reported as undeclared.

@@ -44,6 +44,34 @@ test("every node but a witness should have a target", () => {
   expect(load({ targets: "a=192.0.2.1" }).diagnostics).toMatchObject([{ code: "NO_TARGET" }]);
 });
 
+const ELASTIC = `cluster: c
+nodes: { a: 10.0.0.1, b: 10.0.0.2, w: { addresses: [10.0.0.3], role: witness } }
+templates:
+  aws: { agent: provider-address, params: { kind: aws-elastic, region: eu-central-1, targets: a=eni-0a b=eni-0b } }
+resources:
+  shop: { template: aws, params: { address: eipalloc-01 } }
+  mail: { template: aws, params: { address: eipalloc-02 } }
+  post: { group: [mail] }
+`;
+const apart = (score: string): string =>
+  `${ELASTIC}constraints: { colocation: [{ resource: post, with: shop, score: ${score} }] }`;
+
+test.each([ELASTIC, apart("-100")])(
+  "two elastic addresses on one target are refused, unless stored (%#)",
+  (text) => {
+    const message = "the elastic addresses shop and mail would evict each other from eni-0a";
+    expect(loadDefinition(text).diagnostics).toMatchObject([{ severity: "error", message }]);
+    const stored = loadDefinition(text, { inForce: true });
+    expect(stored.diagnostics).toMatchObject([{ severity: "warning", message }]);
+    expect(stored.definition).toBeDefined();
+  },
+);
+
+test.each([apart("-INFINITY"), ELASTIC.replace("-02", "-02, targets: a=eni-1a b=eni-1b")])(
+  "two elastic addresses that cannot meet are accepted (%#)",
+  (text) => expect(loadDefinition(text).diagnostics).toEqual([]),
+);
+
 test("a provider address waits for the grace period", () => {
   expect([...quickness(load({}).definition!).waiting.keys()]).toEqual(["r"]);
 });
