@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readProc } from "../../src/io/process/proc-files.ts";
 import { Sandbox, until } from "./sandbox.ts";
 
@@ -109,6 +109,77 @@ test("a failing API is a warning on the standby and on the holder, without the t
   write(STATE, "");
   expect(act("monitor", params)).toMatchObject({ rc: 0, stderr: "" });
   expect(read("paceline-warning-test")).toMatch(/^could not verify .*: bad \*{6} +\|/);
+});
+
+describe("a start while the provider cannot be asked", () => {
+  /** The assignment fails permanently, so that a refused start ends at once. */
+  const startBlind = (params: Record<string, string> = {}): number => {
+    write("refuse", "");
+    return act("start", { assign: path("missing"), ...params }).rc;
+  };
+  const NODE2 = { CRM_meta_on_node: "node2" };
+
+  beforeEach(() => {
+    write("record", "\n");
+    write("peers", "node2 10.0.0.2 online recording\nspare 10.0.0.3 online \n");
+    write(
+      "bin/paceline_state",
+      `#!/bin/sh
+cd ${box.dir}
+[ "$1" != read ] || exec cat record peers
+read -r old; read -r new
+[ "$(cat quorum)" = 1 ] && [ "$old" = "$(cat record)" ] && echo "$new" >record`,
+    );
+    expect([act("start").rc, act("stop").rc]).toEqual([0, 0]);
+  });
+
+  test.each(["online recording", "offline"])(
+    "succeeds on the last holder, with a peer that is %s",
+    (peer) => {
+      write("peers", `node2 10.0.0.2 ${peer}\n`);
+      expect(startBlind()).toBe(0);
+      expect(read("paceline-warning-test")).toContain("the provider cannot be asked: 429");
+    },
+  );
+
+  test.each([NODE2, { address: "other" }, { targets: "node1=z" }, { CRM_meta_clone_max: "2" }])(
+    "fails with %j",
+    (params) => expect(startBlind(params)).toBe(1),
+  );
+
+  test.each<[string, () => unknown]>([
+    ["another node has asked in vain", () => startBlind(NODE2)],
+    ["a peer does not record its calls", () => write("peers", "node2 10.0.0.2 online \n")],
+    ["the record may be outdated", () => write("peers", "#outdated\n")],
+    ["no quorum confirms the record", () => cluster({ quorum: false, policy: "ignore" })],
+    [
+      "an absent peer may act alone",
+      () => [cluster({ policy: "ignore" }), write("peers", "node2 10.0.0.2 offline\n")],
+    ],
+    ["this node has seen another holder", () => [write("holder", "c"), act("monitor")]],
+    [
+      "a standby has seen itself as the holder",
+      () => [write("holder", "b"), act("monitor", NODE2)],
+    ],
+  ])("fails if %s", (_, prepare) => {
+    prepare();
+    expect(startBlind()).toBe(1);
+  });
+
+  test("fails after a call that could only be recorded later", () => {
+    cluster({ quorum: false, policy: "ignore" });
+    startBlind(NODE2);
+    expect(read("paceline-peer-test")).toBe("");
+    cluster({});
+    act("monitor", NODE2);
+    expect([read("paceline-peer-test"), startBlind()]).toEqual(["recording", 1]);
+  });
+
+  test("is reported in advance as impossible, except by the last holder", () => {
+    write("refuse", "");
+    expect([act("monitor", NODE2).rc, read("paceline-unready-test")]).toEqual([7, "true"]);
+    expect([act("monitor").rc, read("paceline-unready-test")]).toEqual([7, ""]);
+  });
 });
 
 test("a missing credentials file prevents a start, but not a stop", () => {

@@ -19,6 +19,9 @@ export type HetznerFault = keyof typeof STATUS | "action_failed";
 /** The part of Hetzner Cloud's API that the agent uses: floating address 815 and network 42. */
 export class HetznerApi {
   floating: number | null = null;
+  isBlocked = false;
+  /** Servers outside network 42 and its zone. */
+  readonly outsiders = new Set<number>();
   readonly aliases = new Map([
     [4711, ["10.77.0.201"]],
     [4712, [] as string[]],
@@ -42,8 +45,11 @@ export class HetznerApi {
     const id = Number(/\d+/.exec(url)?.[0]);
     if (method === "PUT") this.updates.add(body.trim());
     switch (url.replace(/\d+/, "ID")) {
-      case "/floating_ips/ID":
-        return { floating_ip: { id, type: "ipv4", ip: "203.0.113.10", server: this.floating } };
+      case "/floating_ips/ID": {
+        const state = { server: this.floating, blocked: this.isBlocked };
+        const home_location = { network_zone: "eu-central" };
+        return { floating_ip: { id, type: "ipv4", ip: "203.0.113.10", home_location, ...state } };
+      }
       case "/floating_ips/ID/actions/assign":
         this.floating = JSON.parse(body).server;
         return this.#action();
@@ -51,8 +57,11 @@ export class HetznerApi {
         return { network: { id, ip_range: "10.77.0.0/16" } };
       case "/servers/ID": {
         const other = { network: 43, alias_ips: ["10.78.0.9"] };
-        const private_net = [other, { network: 42, alias_ips: this.aliases.get(id) }];
-        return this.aliases.has(id) ? { server: { id, private_net } } : "not_found";
+        const own = { network: 42, alias_ips: this.aliases.get(id) };
+        const isOutside = this.outsiders.has(id);
+        const private_net = isOutside ? [other] : [other, own];
+        const datacenter = { location: { network_zone: isOutside ? "us-east" : "eu-central" } };
+        return this.aliases.has(id) ? { server: { id, private_net, datacenter } } : "not_found";
       }
       case "/servers/ID/actions/change_alias_ips": {
         const wanted: string[] = JSON.parse(body).alias_ips;

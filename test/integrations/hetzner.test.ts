@@ -85,6 +85,24 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "hcloud", "socat"))(
       expect([api.floating, ...api.updates]).toEqual([4711, "{}"]);
     });
 
+    test("a blocked address is a problem, and a standby outside the network takes nothing", async () => {
+      const { api, node1 } = await cluster();
+      api.isBlocked = true;
+      await untilShown(node1, "floating on node1: Hetzner has blocked the address 815");
+      expect((await node1.paceline("status", "--check")).code).toBe(1);
+      api.isBlocked = false;
+      await untilShown(node1, /^$/);
+
+      api.outsiders.add(4712);
+      await untilShown(node1, /on node2: .* 4712 is not attached to the network 42/);
+      await untilShown(node1, /on node2: .* zone us-east, and the address in eu-central/);
+      expect((await node1.paceline("node", "standby", "node1")).stderr).toContain("not ready");
+      await node1.paceline("node", "standby", "node1", "--force");
+      const failures = async () => JSON.stringify((await node1.report())?.failures);
+      await expect.poll(failures, PATIENCE).toContain("hcloud server attach-to-network");
+      expect(api.aliases.get(4711)).toContain("10.77.0.100");
+    });
+
     test("a restart of the daemon assigns nothing, and an unmanaged address is not repaired", async () => {
       const { api, lab, node1 } = await cluster();
       const methods = new Set<string | undefined>();
@@ -110,7 +128,9 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER, "hcloud", "socat"))(
       api.floating = null;
       await untilShown(node1, "815 points to no node instead of 4711");
       await expect.poll(() => held.length, PATIENCE).toBe(1);
-      expect(commandLines(node1)).toContain("hcloud floating-ip assign");
+      expect(commandLines(node1)).toContain(
+        "hcloud floating-ip assign 815 4711 --poll-interval 2s",
+      );
       expect(commandLines(node1)).not.toContain(TOKEN);
 
       setCuts(lab, apart([[node1], [node2, lab.node("node3")]]));

@@ -1,6 +1,7 @@
 import { agentRecords } from "../../cib/agent-records.ts";
 import { compareEpochs } from "../../consensus/epoch.ts";
 import type { Instant, Millis } from "../../core/units.ts";
+import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure } from "../../model/reports/control.ts";
 import { loggedFact } from "../../model/text/timeline-words.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
@@ -120,7 +121,10 @@ function stateOf({ node, store }: SurvivorParts): SurvivorState {
     summary: {
       definition: last ? { version: last.version, author: last.author, at: last.at } : null,
       overrides: cib.overrides.map(({ id }) => id),
-      records: [...agentRecords(cib).keys()],
+      // The record of a provider address describes no data, and its agent renews it.
+      records: [...agentRecords(cib).keys()].filter(
+        (name) => !name.startsWith(`${PROVIDER_ADDRESS}-`),
+      ),
     },
   };
 }
