@@ -28,6 +28,7 @@ import { applyInterfaceFaults } from "./placement/interface-faults.ts";
 import { applyHealth, applyNodeCriteria, unpackLocation } from "./placement/location.ts";
 import { sortByAssignment } from "./placement/resource-order.ts";
 import { unpackTicket } from "./placement/tickets.ts";
+import { preferReadyNodes } from "./placement/unready-nodes.ts";
 import { ORDER } from "./state/action-flags.ts";
 import { orderActions, resourceAction } from "./state/action-index.ts";
 import type { Node, Resource } from "./state/entities.ts";
@@ -125,6 +126,7 @@ function* constrain(ws: WorkingSet): Work {
   if (ws.options.shutdownLock) applyShutdownLocks(ws);
   applyNodeCriteria(ws);
   applyInterfaceFaults(ws);
+  preferReadyNodes(ws);
   yield ws.resources.length;
   yield* forEach(ws.resources, 2, (resource) => addInternalConstraints(ws, resource));
 }

@@ -15,8 +15,11 @@ const TOKEN = "c2l4dGVlbi1sZXR0ZXJz";
 const STANDBY = { action: "standby", target: "n1" };
 const PLAN = { action: "move", resource: "vip", from: "n1", to: "n2", reason: "n1 is in standby" };
 
+let attributes: Record<string, string>;
+
 function answer({ method }: ControlRequest): ControlReply {
-  if (method === "status") return { ok: true, result: sampleReport() };
+  const nodes = sampleReport().nodes.map((each) => ({ ...each, attributes }));
+  if (method === "status") return { ok: true, result: { ...sampleReport(), nodes } };
   const report = { changes: [PLAN], quorate: true, phases: [], unmeasured: [] };
   return { ok: true, result: method === "what-if" ? report : {} };
 }
@@ -37,6 +40,7 @@ describe.skipIf(lacks(ROOT_USER))("control from the status page", () => {
     tokenFile = join(directory, "token");
     writeFileSync(tokenFile, TOKEN, { mode: 0o600 });
     [now, asked, logged, problems] = [0, [], [], []];
+    attributes = {};
     control = new PageControl({
       questions: new PageQueries(),
       ask: async (request) => {
@@ -99,6 +103,13 @@ describe.skipIf(lacks(ROOT_USER))("control from the status page", () => {
       override: { id: "standby:n1", author: "page 127.0.0.1" },
     });
     expect(logged).toEqual(["info standby n1, by page 127.0.0.1"]);
+  });
+
+  test("a move to an unready node is refused", async () => {
+    attributes = { "paceline-unready-vip": "true" };
+    const { status, body } = await post({ ...STANDBY, preview: false });
+    expect([status, methods()]).toEqual([409, ["status", "what-if"]]);
+    expect(body).toContain("vip would move to n2, which is not ready");
   });
 
   test("a wrong token does nothing, costs time, and is not written down", async () => {

@@ -42,7 +42,7 @@ test.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
     await settlesOnNode1();
 
     writeFileSync(path("refuse"), "");
-    const moved = change(node1, "resource migrate public node2").then(() => read("holder"));
+    const moved = change(node1, "resource migrate public node2 --force").then(() => read("holder"));
     await expect.poll(() => read("calls"), PATIENCE).toMatch(/refused assign.*refused assign/s);
     rmSync(path("refuse"));
     expect(await moved).toBe("server-b");

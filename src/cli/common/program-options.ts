@@ -27,6 +27,7 @@ export interface OverrideOptions extends WaitOptions {
   readonly reason?: string;
   /** Milliseconds from now. */
   readonly expires?: Millis;
+  readonly force?: boolean;
 }
 
 /** The options of every command that sets an override. */
@@ -34,6 +35,12 @@ export const OVERRIDE: readonly OptionSpec[] = [
   ["--reason <text>", "the reason, which status shows until the change is undone"],
   ["--expires <span>", "undo it automatically after 30min, 2h, 1d …", readSpan],
   WAIT,
+];
+
+/** The options of the commands that move resources. */
+export const MOVE: readonly OptionSpec[] = [
+  ...OVERRIDE,
+  ["--force", "even if a resource would move to a node that is not ready for it"],
 ];
 
 export interface YesOptions {

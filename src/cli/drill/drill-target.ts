@@ -1,4 +1,5 @@
 import { findProblems } from "../../health/problems.ts";
+import { findUnreadyMove } from "../../health/unready-moves.ts";
 import { nodesAt, sitesOf, siteTarget } from "../../model/definition/node-sites.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
@@ -152,7 +153,7 @@ function wholeOf({ clone, group, resource }: ResourceReport): string {
   return clone ?? group ?? resource;
 }
 
-/** Refuses a drill that would leave a resource stopped or would move nothing. */
+/** Refuses a drill that would leave a resource stopped, move it to an unready node, or move nothing. */
 export function refuseOutage(
   report: StatusReport,
   { name, node }: Drill,
@@ -162,6 +163,9 @@ export function refuseOutage(
     const message = `${name} would stay on ${node}: there is nothing to drill`;
     throw new CliError("NOT_MOVED", message, `paceline explain ${name}`);
   }
+  const unready = findUnreadyMove(report, changes);
+  if (unready !== undefined)
+    throw new CliError("NO_SUCCESSOR", `nothing was done: ${unready.message}`, unready.hint);
   const [first, ...others] = lostBy(report, changes);
   if (first === undefined) return;
   const names = [first, ...others].join(", ");

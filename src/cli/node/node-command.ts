@@ -10,6 +10,7 @@ import {
 } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { reviewDestinations } from "../common/destination-review.ts";
 import {
   currentStatus,
   nothingToDo,
@@ -93,9 +94,12 @@ async function setForNode(
     const report = await client.request({ method: "status" });
     const node = knownNode(report, name);
     const leaving = report.resources.filter(({ nodes }) => nodes.includes(node));
-    if (kind === "standby")
+    const spec = { kind, target: node };
+    if (kind === "standby") {
       reviewDemotion(context, report, leaving, options.isDrain ? "checked" : "forced");
-    return await setOverride(context, client, { kind, target: node }, options, verify(node));
+      await reviewDestinations(context, client, report, spec, options);
+    }
+    return await setOverride(context, client, spec, options, verify(node));
   });
 }
 

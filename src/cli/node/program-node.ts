@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
 import {
+  MOVE,
   OVERRIDE,
   type OverrideOptions,
   readSpan,
@@ -24,7 +25,7 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
     "standby [node]",
     "move everything off a node and keep it off",
     async (context, [name], options) => (await load()).standbyNode(context, name, options),
-    OVERRIDE,
+    MOVE,
   );
   maker.add<OverrideOptions>(
     node,
@@ -38,7 +39,7 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
     "drain [node]",
     "standby, and wait until nothing runs there any more (for a reboot or an upgrade)",
     async (context, [name], options) => (await load()).drainNode(context, name, options),
-    OVERRIDE,
+    MOVE,
   );
   maker.add<OverrideOptions>(
     node,

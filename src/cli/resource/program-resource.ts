@@ -5,7 +5,7 @@ import {
   commandGroup,
   type OptionSpec,
 } from "../common/command-maker.ts";
-import { OVERRIDE, WAIT } from "../common/program-options.ts";
+import { MOVE, OVERRIDE, WAIT } from "../common/program-options.ts";
 import type { PlaceOptions } from "./resource-command.ts";
 
 const load = () => import("./resource-command.ts");
@@ -25,13 +25,13 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
     "migrate <resource> [node]",
     "move a resource to a node (default: away from its current node)",
     async (context, [id, node], options) => (await load()).migrate(context, id, node, options),
-    [ROLE, ...OVERRIDE],
+    [ROLE, ...MOVE],
   ).alias("move");
   add(
     "ban <resource> [node]",
     "keep a resource off a node (default: its current node)",
     async (context, [id, node], options) => (await load()).ban(context, id, node, options),
-    [ROLE, ...OVERRIDE],
+    [ROLE, ...MOVE],
   );
   add(
     "clear <resource>",

@@ -5,6 +5,7 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { reviewDestinations } from "../common/destination-review.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import {
   currentStatus,
@@ -52,8 +53,9 @@ export async function migrate(
       report,
       rows.filter(({ nodes }) => !nodes.includes(to)),
     );
-    await dropContradiction(context, client, report, { kind: "ban", target, node: to });
     const spec = { kind: "migrate", target, node: to, ...role } as const;
+    await reviewDestinations(context, client, report, spec, options);
+    await dropContradiction(context, client, report, { kind: "ban", target, node: to });
     return await setOverride(context, client, spec, options, verifyOnNode(target, to, role.role));
   });
 }
@@ -75,8 +77,9 @@ export async function ban(
       report,
       rows.filter(({ nodes }) => nodes.includes(from)),
     );
-    await dropContradiction(context, client, report, { kind: "migrate", target, node: from });
     const spec = { kind: "ban", target, node: from, ...role } as const;
+    await reviewDestinations(context, client, report, spec, options);
+    await dropContradiction(context, client, report, { kind: "migrate", target, node: from });
     return await setOverride(
       context,
       client,

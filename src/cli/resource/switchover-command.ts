@@ -1,3 +1,4 @@
+import { findUnreadyMove } from "../../health/unready-moves.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { replicationNotes } from "../../views/status/replication-text.ts";
 import type { CliContext } from "../common/cli-context.ts";
@@ -94,7 +95,9 @@ export async function chooseSuccessor(
     const override = overrideFor(context, promotionOn(clone, node), {});
     const { changes } = await client.request({ method: "what-if", override });
     const lost = lostBy(report, changes);
-    if (lost.length > 0) reasons.push(`${lost.join(", ")} cannot move to ${node}`);
+    const unready = findUnreadyMove(report, changes);
+    if (unready !== undefined) reasons.push(`${unready.message} (${unready.hint})`);
+    else if (lost.length > 0) reasons.push(`${lost.join(", ")} cannot move to ${node}`);
     else if (changes.some(({ toRole, to }) => toRole === "Promoted" && to === node)) return node;
     else reasons.push(`a constraint or the agent forbids a promotion on ${node}`);
   }

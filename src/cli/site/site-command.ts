@@ -1,6 +1,7 @@
 import { nodesAt, siteTarget } from "../../model/definition/node-sites.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
+import { reviewDestinations } from "../common/destination-review.ts";
 import {
   currentStatus,
   nothingToDo,
@@ -26,6 +27,7 @@ export async function standbySite(
     );
     reviewDemotion(context, report, leaving, "forced");
     const spec = { kind: "standby", target: siteTarget(site) } as const;
+    await reviewDestinations(context, client, report, spec, options);
     return await setOverride(context, client, spec, options, verifySiteEmpty(site));
   });
 }

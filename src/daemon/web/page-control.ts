@@ -1,9 +1,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Instant, Millis } from "../../core/units.ts";
+import { findUnreadyMove, hasUnreadyNode } from "../../health/unready-moves.ts";
 import type { MonitoringProblem, MonitoringRoute } from "../../io/http/monitoring-server.ts";
 import { isToken, readPageToken } from "../../io/http/page-token.ts";
 import type { MonitoringSettings } from "../../model/definition/definition.ts";
-import type { ControlRequest, ManualChange } from "../../model/reports/control.ts";
+import type { ControlRequest, ManualChange, WhatIfReport } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import {
   changeFor,
@@ -106,6 +107,12 @@ export class PageControl {
     const change = changeFor(wish, report, author);
     if ("ok" in change) return refused(change);
     const { questions, ask } = this.#options;
+    if (change.override !== undefined && hasUnreadyNode(report)) {
+      const outlook = await ask({ method: "what-if", ...change });
+      if (!outlook.ok) return refused(outlook);
+      const unready = findUnreadyMove(report, (outlook.result as WhatIfReport).changes);
+      if (unready !== undefined) return refused(unready);
+    }
     if (wish.isPreview) return await previewChange(questions, ask, report, change);
     return await this.#act(wish, change, author);
   }

@@ -20,6 +20,18 @@ export function agentReports(
   );
 }
 
+const UNREADY_PREFIX = "paceline-unready-";
+
+/** The resources whose agents expect a start on this node to fail. Unlike a report, this reaches the planner. */
+export function unreadyResources(attributes: Iterable<readonly [string, string]>): string[] {
+  const found: string[] = [];
+  for (const [name, value] of attributes) {
+    if (value === "true" && name.startsWith(UNREADY_PREFIX))
+      found.push(name.slice(UNREADY_PREFIX.length));
+  }
+  return found;
+}
+
 const OPTIONS = ["delay", "private"] as const;
 
 /** Holds an option that `attrd_updater` was given for an attribute. The delay is in milliseconds. */

@@ -150,7 +150,7 @@ function targetRole(ws: WorkingSet, resource: Resource): RoleRank | undefined {
 }
 
 /** Stays below INFINITY, the score of a manual move, even when summed over 90 group members. */
-const NO_FAILBACK_STICKINESS = 10_000;
+export const NO_FAILBACK_STICKINESS = 10_000;
 
 /** Derives a resource's stickiness from its `failback` setting. */
 function applyFailback(ws: WorkingSet, resource: Resource): void {
