@@ -59,6 +59,17 @@ describe("lines of ip(8), as iproute2 6.1 prints them", () => {
     ]);
   });
 
+  test("secondary addresses come last as sources, and a promoted one follows the other primaries", () => {
+    const added = [
+      "3: eth0    inet 10.9.0.2/24 scope global secondary eth0",
+      "3: eth0    inet 169.254.0.1/16 scope link eth0",
+      "3: eth0    inet 10.7.0.1/32 scope global eth0",
+    ];
+    expect(told(...added)[0]?.sources).toEqual(["10.9.0.1/24", "10.7.0.1/32", "10.9.0.2/24"]);
+    const promoted = [`Deleted ${lines[1]}`, "3: eth0    inet 10.9.0.2/24 scope global eth0"];
+    expect(told(...added, ...promoted)[0]?.sources).toEqual(["10.7.0.1/32", "10.9.0.2/24"]);
+  });
+
   test("removed", () => {
     expect(told("Deleted 3: eth0@NONE: <BROADCAST,MULTICAST> mtu 1500 state DOWN")).toEqual([]);
   });
