@@ -1,5 +1,6 @@
 import { Balancer } from "../balancing/balancer.ts";
 import { LocalManager } from "../lrm/local-manager.ts";
+import { writtenNodeId } from "../model/definition/node-ids.ts";
 import { interfaceFaultName, readInterfaceFault } from "../model/network/interface-fault.ts";
 import { ClusterBlocks } from "./blocks/cluster-blocks.ts";
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
@@ -75,6 +76,8 @@ export class NodeParts {
         environment: {
           ...options.environment,
           watchesLinks: () => this.host.addresses.state !== undefined,
+          isObserving: () => node.definition.choices.isObserving === true,
+          nodeId: () => writtenNodeId(node.definition.policy, self),
         },
       }),
     );

@@ -104,7 +104,7 @@ function settleGuardian(parts: NodeParts, graceMs: Millis): void {
   const { definition } = node;
   // Without a renewed grace, a part of it may be used up already.
   const ownMs = grace.own.since === undefined ? graceMs : 0;
-  const { fencingEnabled } = definition.choices;
+  const { fencingEnabled, isObserving } = definition.choices;
   const staleMs = parts.fencing.stale.guardianHoldMs(definition);
   const whileStoppedMs = Math.max(ownMs, staleMs);
   const isNewState = grace.hasChanged(
@@ -113,10 +113,13 @@ function settleGuardian(parts: NodeParts, graceMs: Millis): void {
     "0 0 false",
   );
   const isNewDefinition = grace.hasChanged("definition", definition);
-  const { kept, coordinator } = parts.planning;
+  const { kept, coordinator, executor } = parts.planning;
   kept.record(node, coordinator);
   // A daemon replays older records when it starts.
-  const isNewList = parts.definition.store.isCurrent && kept.follow(node);
+  const isNewRecord = parts.definition.store.isCurrent && kept.follow(node);
+  // Another manager's resources are kept even before there is a DC to record them.
+  const observed = isObserving && executor.activeResources();
+  const isNewList = grace.hasChanged("observed", observed?.join() ?? "", "") || isNewRecord;
   if (!isNewState && !isNewList && !(isNewDefinition && (graceMs > 0 || fencingEnabled))) return;
   // A new daemon listens before it stops anything. A watchdog keeps its own deadline.
   const spareMs = whileStoppedMs - listeningMs(definition.messaging.advertIntervalMs);
@@ -130,7 +133,7 @@ function settleGuardian(parts: NodeParts, graceMs: Millis): void {
       whileStoppedMs,
       ...(fencingEnabled && { afterPauseMs: listenMs(definition) }),
       isCutOff: staleMs === 0 && isCutOff(parts),
-      kept: kept.list,
+      kept: observed ?? kept.list,
     },
   });
 }

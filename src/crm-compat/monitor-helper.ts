@@ -78,7 +78,7 @@ function nodeElement(node: NodeReport, report: StatusReport): string {
     "node",
     {
       name: node.name,
-      id: nodeNumber(node.name),
+      id: nodeNumber(node.name, node.id),
       online: isMember(node),
       standby: node.state === "standby",
       maintenance: node.state === "maintenance",

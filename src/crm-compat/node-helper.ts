@@ -14,7 +14,7 @@ const CRM_NODE: OptionTable = {
   ignored: ["flag", "V", "verbose", "Q", "quiet"],
 };
 
-/** `crm_node`: reports membership. Node ids are derived from the names; see `nodeNumber`. */
+/** `crm_node`: reports membership. For node ids, see `nodeNumber`. */
 export const crmNode: Helper = async (context, args) => {
   const options = parseOptions(args, CRM_NODE);
   const action = options.last("name", "id", "list", "partition", "quorum", "name-for-id");
@@ -23,13 +23,14 @@ export const crmNode: Helper = async (context, args) => {
     context.out(`${await localNode(context)}\n`);
     return 0;
   }
-  if (action === "id") {
-    context.out(`${nodeNumber(await localNode(context))}\n`);
-    return 0;
-  }
   const report = await context.ask({ method: "status" });
   const { nodes } = report;
   switch (action) {
+    case "id": {
+      const self = await localNode(context);
+      context.out(`${nodeNumber(self, nodes.find(({ name }) => name === self)?.id)}\n`);
+      break;
+    }
     case "quorum":
       context.out(report.quorum.quorate ? "1\n" : "0\n");
       break;
@@ -39,12 +40,12 @@ export const crmNode: Helper = async (context, args) => {
     case "list":
       for (const node of nodes) {
         const state = isMember(node) ? "member" : "lost";
-        context.out(`${nodeNumber(node.name)} ${node.name} ${state}\n`);
+        context.out(`${nodeNumber(node.name, node.id)} ${node.name} ${state}\n`);
       }
       break;
     default: {
       const number = Number(options.get("name-for-id"));
-      const named = nodes.find((node) => nodeNumber(node.name) === number);
+      const named = nodes.find((node) => nodeNumber(node.name, node.id) === number);
       if (named === undefined) throw noSuch();
       context.out(`${named.name}\n`);
     }

@@ -13,13 +13,14 @@ import type { RealWorld } from "./real-world.ts";
 export function watchForAlerts(
   machine: NodeMachine,
   { node, runDir }: { readonly node: string; readonly runDir: string },
-  { alerts, notify: settings = [] }: Definition,
+  { alerts, choices, notify: settings = [] }: Definition,
   log: Logger,
   world: Pick<RealWorld, "alerts" | "mask">,
 ): { readonly watched: AlertWatch; readonly scripts: NotifyRunner } {
   const scripts = new NotifyRunner(runDir, node, (text) => log.warn({ event: "notify" }, text));
   const notified = new NotifyWatch(machine, {
     settings,
+    isObserving: choices.isObserving === true,
     told: scripts.told,
     tell: (change) => scripts.run(change.settings, change.state),
   });

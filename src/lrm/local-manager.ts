@@ -164,6 +164,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       case "announce":
       case "restore":
       case "release":
+        if (this.#environment.isObserving?.()) break;
         for (const each of addressRequests(input, this.#active, this.#instances, this.#term)) {
           this.#enqueue(this.#instances.of(each.resource), each, input.kind !== "release");
         }

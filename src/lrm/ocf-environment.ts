@@ -20,6 +20,10 @@ export interface AgentEnvironment {
   readonly addressLifetimeSeconds?: number;
   /** The daemon watches links itself, so agents need not fail when one is down. */
   readonly watchesLinks?: () => boolean;
+  /** The resource is not the cluster's, so a probe must change nothing. */
+  readonly isObserving?: () => boolean;
+  /** This node's `id` in the definition. */
+  readonly nodeId?: () => string | undefined;
 }
 
 /** The fields of a run that determine its environment. */
@@ -104,6 +108,7 @@ function heartbeatVariables(
 function pacelineVariables(installation: AgentEnvironment): Record<string, string> {
   return {
     PACELINE_NODE: installation.node,
+    ...(installation.isObserving?.() ? { PACELINE_OBSERVING: "true" } : {}),
     ...(installation.addressLifetimeSeconds
       ? { PACELINE_ADDRESS_LIFETIME: String(installation.addressLifetimeSeconds) }
       : {}),
@@ -149,7 +154,9 @@ function metaVariables(
     OCF_RESKEY_CRM_meta_interval: String(input.intervalMs),
     OCF_RESKEY_CRM_meta_name: input.operation,
     OCF_RESKEY_CRM_meta_on_node: installation.node,
-    OCF_RESKEY_CRM_meta_on_node_uuid: String(nodeNumber(installation.node)),
+    OCF_RESKEY_CRM_meta_on_node_uuid: String(
+      nodeNumber(installation.node, installation.nodeId?.()),
+    ),
   };
   for (const [name, value] of Object.entries(input.meta)) {
     if (isUsable(name, value)) variables[`OCF_RESKEY_${name.replaceAll("-", "_")}`] = value;

@@ -134,6 +134,25 @@ describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 1
     expect((await container.run("ls", directory)).code).not.toBe(0);
   });
 
+  test("a unit that is found running gets the order, unless paceline only observes", async () => {
+    await writeUnit("pclfound", unit("found"));
+    await container.must("systemctl", "start", "pclfound");
+    const settings = () => container.must("systemctl", "show", "-pRestart,Before", "pclfound");
+    await container.must(
+      "env",
+      "PACELINE_OBSERVING=true",
+      join(ROOT, "agents/lib/systemd-unit"),
+      "monitor",
+      "pclfound",
+    );
+    expect(await settings()).not.toContain("paceline");
+    expect((await act("monitor", "pclfound")).code).toBe(0);
+    expect(await settings()).toMatch(/Restart=always\n.*paceline-units.target/);
+    expect((await act("start", "pclfound")).code).toBe(0);
+    expect(await settings()).toMatch(/Restart=no\n.*paceline-units.target/);
+    expect((await act("stop", "pclfound")).code).toBe(0);
+  });
+
   describe("under the cluster", () => {
     const orderOfStops = [
       ...["upper stops", "upper stopped"],

@@ -1,3 +1,4 @@
+import { isTrue } from "../../core/written-boolean.ts";
 import type {
   FencingSettings,
   NoQuorumPolicy,
@@ -80,7 +81,31 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
     ...fencingLoopFindings(facts),
     ...harmlessFindings(exclusivePrimitives(facts.resources), facts),
   ];
-  return { choices, quorum, findings };
+  if (!propertyOf(facts, "observe-only")) return { choices, quorum, findings };
+  const { fencesAfterBoot, ...rest } = choices;
+  return {
+    choices: { ...rest, fencingEnabled: false, isObserving: true },
+    quorum,
+    findings: [...findings, ...observingFindings(facts)],
+  };
+}
+
+/** A cluster that manages resources must not be left without its fencing and its guardian. */
+function observingFindings({ properties, propertySpans }: SafetyFacts): SafetyFinding[] {
+  const sets = properties.filter(({ values }) => values.has("maintenance-mode"));
+  const isInMaintenance =
+    sets.some(({ rule }) => rule === undefined) &&
+    sets.every(({ values }) => isTrue(values.get("maintenance-mode")));
+  if (isInMaintenance) return [];
+  return [
+    {
+      severity: "error",
+      code: "OBSERVING_WITHOUT_MAINTENANCE",
+      span: propertySpans.get("observe-only"),
+      message: "observe-only needs maintenance-mode: true, because it suspends fencing",
+      hint: "finish the hand-over with paceline adopt; or, once the other cluster manager has ended on all nodes, remove observe-only first",
+    },
+  ];
 }
 
 function givenChoices(facts: SafetyFacts): { noQuorum?: NoQuorumPolicy; fencing?: boolean } {

@@ -73,15 +73,20 @@ export function readDefaults(
 
 /** Writes the choices in force into the options, so that the policy engine has no defaults of its own. */
 export function resolveProperties(
-  sets: readonly AttributeSet[],
+  written: readonly AttributeSet[],
   choices: SafetyChoices,
 ): AttributeSet[] {
+  const sets = written.map((set) =>
+    choices.isObserving && set.values.has("fencing-enabled")
+      ? { ...set, values: new Map(set.values).set("fencing-enabled", "false") }
+      : set,
+  );
   const missing = new Map<string, string>();
   if (choices.noQuorumPolicyIsDefault) missing.set("no-quorum-policy", choices.noQuorumPolicy);
   if (choices.fencingEnabledIsDefault) {
     missing.set("fencing-enabled", String(choices.fencingEnabled));
   }
-  if (missing.size === 0) return [...sets];
+  if (missing.size === 0) return sets;
   const main = sets.findIndex((set) => set.rule === undefined);
   if (main < 0) return [{ id: MAIN_PROPERTIES, score: 0, values: missing }, ...sets];
   return sets.map((set, index) => {

@@ -84,6 +84,8 @@ export function unfencedAttributes(
   name: string,
 ): Readonly<Record<string, string>> {
   if (!activeDefinition.wantsUnfencing) return {};
+  // The other manager has unfenced the node. A preview of the take-over would otherwise restart every resource.
+  if (node.definition.choices.isObserving) return { [UNFENCED]: "1" };
   const { attributes = [] } = node.cib;
   const kept = attributes.find((each) => each.node === name && each.name === RECORD)?.value;
   const [seconds, ...then] = kept?.split(" ") ?? [];

@@ -83,7 +83,8 @@ export function leaveSteps(
 }
 
 function stopAll(node: ThisNode, reason: string): void {
-  node.events.add("lrm", { kind: "stop-all", reason });
+  if (node.definition.choices.isObserving) node.events.add("leave", { kind: "released" });
+  else node.events.add("lrm", { kind: "stop-all", reason });
 }
 
 /** Continues the leave once the cluster has nothing more to move away. */

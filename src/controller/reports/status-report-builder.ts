@@ -6,6 +6,7 @@ import { warning } from "../../health/warning.ts";
 import { tracesIn } from "../../model/cluster/agent-trace.ts";
 import { checkFaultName } from "../../model/cluster/check-fault.ts";
 import { isServerOverride, type Override } from "../../model/cluster/cib.ts";
+import { writtenNodeId } from "../../model/definition/node-ids.ts";
 import { isTargeted } from "../../model/definition/node-sites.ts";
 import { serverIds } from "../../model/definition/service-definition.ts";
 import type { NodeReason } from "../../model/reports/status-codes.ts";
@@ -91,6 +92,7 @@ function nodeReport(source: ReportSource, name: string): NodeReport {
   }
   Object.assign(attributes, source.collected?.get(name)?.attributes, source.attributes(name));
   const { state, why } = nodeState(source, name, attributes);
+  const id = writtenNodeId(source.policy, name);
   const features = source.members.has(name) ? source.collected?.get(name)?.features : undefined;
   return {
     name,
@@ -100,6 +102,7 @@ function nodeReport(source: ReportSource, name: string): NodeReport {
     role: settings?.role ?? "full",
     votes: settings?.votes ?? 0,
     ...(settings?.site !== undefined && { site: settings.site }),
+    ...(id !== undefined && { id }),
     isDc: source.dc === name,
     incarnation: source.members.get(name) ?? null,
     version: source.members.has(name) ? source.version : null,

@@ -81,6 +81,7 @@ function laterParts({
     ["notify", "requires", notify !== undefined],
     ["requires", "requires", hasRequires],
     ["standing-orders", "standing", writtenProperty(policy, "standing-orders") !== undefined],
+    ["observe-only", "observe-only", writtenProperty(policy, "observe-only") !== undefined],
     [GRACE_PERIOD, "grace-period", writtenProperty(policy, GRACE_PERIOD) !== undefined],
   ];
   return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);

@@ -9,6 +9,7 @@ import { refuseApply, refuseUnfencing, withHint } from "./apply-refusals.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
 import { unknownVersion, versionOf } from "./local-reads.ts";
 import { withRenames } from "./rename-requests.ts";
+import { refuseDirectTakeOver } from "./setting-refusals.ts";
 import { withWatch } from "./watch-requests.ts";
 
 /** Checks and commits new definitions. */
@@ -37,7 +38,9 @@ export class DefinitionRequests {
       return;
     }
     const current = ports.cib().definition;
-    const refusal = refuseApply(ports, definition, request);
+    const refusal =
+      refuseApply(ports, definition, request) ??
+      (request.dryRun ? undefined : refuseDirectTakeOver(ports.definition(), definition));
     if (refusal !== undefined) {
       respond(refusal);
       return;

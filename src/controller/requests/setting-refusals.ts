@@ -6,7 +6,9 @@ import {
   type VoterSet,
   votersOf,
 } from "../../consensus/voters.ts";
+import { isTrue } from "../../core/written-boolean.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import { writtenProperty } from "../../model/definition/property-values.ts";
 import { changedStoppedPaths, stoppedValue } from "../../model/definition/stopped-settings.ts";
 import { canonicalIp, parseIp } from "../../model/network/ip-literal.ts";
 import type { ControlFailure } from "../../model/reports/control.ts";
@@ -38,6 +40,20 @@ export function refuseSettings(
   );
   if (stopped.length > 0) return stoppedRefusal(stopped, next, node.olderNodes());
   return refuseAddresses(cluster, next) ?? refuseVotes(cluster, next) ?? refuseInterval(node, next);
+}
+
+/** The first unfencing of a node restarts its resources, unless they are still in maintenance. */
+export function refuseDirectTakeOver(
+  current: Definition,
+  next: Definition,
+): ControlFailure | undefined {
+  if (!current.choices.isObserving || isTrue(writtenProperty(next.policy, "maintenance-mode")))
+    return undefined;
+  return fail(
+    "NEEDS_STAGES",
+    "observe-only and maintenance-mode cannot end in one change: nothing was changed",
+    "remove observe-only, run paceline resource cleanup --wait, and then end maintenance-mode",
+  );
 }
 
 /** Nodes learn of a commit at different times, so any two of them must keep a link that both definitions have. */

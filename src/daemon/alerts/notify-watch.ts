@@ -18,6 +18,7 @@ export interface NotifyPorts {
   readonly settings: readonly NotifySettings[];
   /** The last reported state of each resource, including reports by the previous daemon. */
   readonly told: ReadonlyMap<string, NotifyState>;
+  readonly isObserving?: boolean;
   readonly tell: (change: NotifyChange) => void;
 }
 
@@ -42,6 +43,7 @@ const META_INTERVAL = "OCF_RESKEY_CRM_meta_interval";
  * 3. If a resource was active twice, as after a split, the node that keeps it reports MASTER again: the other node did so
  *    later, and its script may have changed a route or a file elsewhere (as `notify_master_rx_lower_pri` in keepalived).
  * 4. A resource that was removed from the definition reports STOP once it has stopped.
+ * 5. With `observe-only`, the states are recorded but no script runs, because the other manager runs them.
  */
 export class NotifyWatch implements WatchedNode {
   readonly #node: WatchedNode;
@@ -53,8 +55,10 @@ export class NotifyWatch implements WatchedNode {
   /** Resources that were removed from the definition but have not stopped here yet. */
   #removed: readonly NotifySettings[] = [];
   #isLeaving = false;
+  #isObserving: boolean;
 
-  constructor(node: WatchedNode, { settings, told, tell }: NotifyPorts) {
+  constructor(node: WatchedNode, { settings, told, tell, isObserving = false }: NotifyPorts) {
+    this.#isObserving = isObserving;
     this.#node = node;
     this.#settings = settings;
     this.#reported = new Map(told);
@@ -83,6 +87,7 @@ export class NotifyWatch implements WatchedNode {
     const kept = new Set<string>();
     for (const output of outputs) {
       if (output.kind === "definition" && output.definition !== undefined) {
+        this.#isObserving = output.definition.choices.isObserving === true;
         this.#define(output.definition.notify ?? []);
       }
       if (output.kind === "note" && output.event === KEPT_HERE) {
@@ -127,7 +132,8 @@ export class NotifyWatch implements WatchedNode {
 
   #report(change: NotifyChange): void {
     this.#reported.set(change.settings.resource, change.state);
-    this.#tell(change);
+    const settings = { ...change.settings, commands: { states: new Map() } };
+    this.#tell(this.#isObserving ? { ...change, settings } : change);
   }
 
   #stateOf(

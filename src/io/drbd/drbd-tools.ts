@@ -75,6 +75,8 @@ export async function readDrbdSettings(
 }
 
 function survivesLoss({ nodes, quorum, choices }: Definition): boolean {
+  // Fencing is only suspended, and `adopt` has checked the definition that follows.
+  if (choices.isObserving) return true;
   const hasTieBreaker = (quorum.arbiter ?? quorum.disk ?? quorum.pingTargets[0]) !== undefined;
   return (
     choices.fencingEnabled || hasTieBreaker || nodes.filter(({ votes }) => votes > 0).length !== 2

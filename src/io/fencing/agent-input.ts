@@ -68,6 +68,6 @@ export function agentInput(
  * parameter list"), computed identically on every node and never 0. Without a key, fence_scsi asks
  * corosync for the node id.
  */
-function registrationKey(node: string): string {
+export function registrationKey(node: string): string {
   return `1${createHash("sha256").update(node).digest("hex").slice(0, 15)}`;
 }

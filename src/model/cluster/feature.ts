@@ -28,6 +28,7 @@
  * - `simulate`: return the whole plan for the loss of nodes.
  * - `drbd`: keep the record of outdated DRBD copies, and promote none of them.
  * - `database-settings`: read the short form `redis`, and apply PostgreSQL's `parameters`, `hba` and other later settings.
+ * - `observe-only`: read a definition with that property.
  * - `mysql`: read that short form, and run its agent.
  * - `sites`: read a node's `site` and a database's `provider-address`, and put a site in standby.
  */
@@ -60,6 +61,7 @@ export const FEATURES = [
   "simulate",
   "drbd",
   "database-settings",
+  "observe-only",
   "mysql",
   "sites",
 ] as const;

@@ -66,6 +66,8 @@ export interface SafetyChoices {
   readonly harmlessTwice: boolean;
   /** Fencing is on, and `wait-for-all: false` is explicit. */
   readonly fencesAfterBoot?: true;
+  /** Another cluster manager is in charge (`observe-only`). Fencing is then off, whatever the file says. */
+  readonly isObserving?: true;
 }
 
 export interface NodeSettings {

@@ -138,6 +138,8 @@ export interface NodeReport {
   readonly why?: NodeReason;
   readonly role: "full" | "witness";
   readonly site?: string;
+  /** Present if the definition gives the node an `id`. */
+  readonly id?: string;
   readonly votes: number;
   readonly isDc: boolean;
   /** Grows with every start of its daemon; null if never seen. */

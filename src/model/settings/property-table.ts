@@ -138,6 +138,12 @@ export const PROPERTIES = {
     default: false,
     meaning: "Do not start, stop or monitor any resource.",
   },
+  "observe-only": {
+    ...LIVE,
+    kind: "boolean",
+    default: false,
+    meaning: "Set by adopt: also suspend fencing and the guardian.",
+  },
   "enable-startup-probes": {
     ...BY_RULE,
     kind: "boolean",

@@ -43,7 +43,7 @@ export const SETTINGS = {
       ...LIVE,
       kind: "text",
       automatic: "the node's name",
-      meaning: "The value of #id in rules.",
+      meaning: "#id in rules and, if numeric, crm_node -i.",
     },
     attributes: { ...BY_RULE, kind: "map", meaning: "Values for rules and agents." },
     utilization: { ...BY_RULE, kind: "map", meaning: "The node's capacities." },
