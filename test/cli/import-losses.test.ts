@@ -39,9 +39,33 @@ const cib = (constraints: string) => `<cib validate-with="pacemaker-3.0"><config
 <resources><primitive id="fs" class="ocf" provider="heartbeat" type="Dummy"/></resources>
 <constraints>${constraints}</constraints></configuration><status/></cib>`;
 
+test.each([
+  ["node 1: a\nnode 2: b", /^# - if one of the two nodes fails, .*two-node needs fencing/m],
+  [
+    "primitive d ocf:linbit:drbd params drbd_resource=r0",
+    /^# - d .*crm-fence-peer.sh.*stonith_admin-fence-peer.sh/m,
+  ],
+  ["primitive d ocf:linbit:drbd-attr", /^# - d .*drbd-attr calls/m],
+  [
+    "location drbd-fence-by-handler-r0-fs fs rule -inf: #uname ne a",
+    /^# - drbd-fence.* until you remove it.*id: drbd-fence/ms,
+  ],
+  ["primitive d stonith:fence_scsi params devices=/dev/sda", /^# - d gets new SCSI keys/m],
+  // No override has the effect of these, so they stay in the definition.
+  ["node a\nlocation cli-prefer-fs fs 50: a", /id: cli-prefer-fs, .*score: 50/],
+  ["node a\nlocation cli-ban-fs fs rule -inf: #uname ne a", /id: cli-ban-fs, .*#uname ne a/],
+])("the import accounts for %j", async (text, expected) => {
+  expect((await imported("crm", CRM + text)).out).toMatch(expected);
+});
+
 describe("losses", () => {
   test.each([
     ["crm", `${CRM}group g fs missing`, "line 4: missing of g is left out"],
+    [
+      "crm",
+      `${CRM}property mysql_replication: db_REPL_INFO=node1`,
+      "db_REPL_INFO is an agent's state",
+    ],
     ["crm", `${CRM}colocaton c inf: fs ip`, "did you mean colocation?"],
     ["crm", `${CRM}primitive web`, "line 4: primitive web is left out"],
     ["crm", `${CRM}delete ip`, 'line 4: "delete" is left out'],

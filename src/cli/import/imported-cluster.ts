@@ -1,4 +1,10 @@
 import { writeDefinition } from "../../config/write/definition-writer.ts";
+import { parseBoolean } from "../../core/written-boolean.ts";
+import {
+  agentStateLosses,
+  drbdFenceRemarks,
+  withoutState,
+} from "../../interop/convert/imported-agent-state.ts";
 import { foreignAgents } from "../../interop/convert/imported-agents.ts";
 import { importAlerts } from "../../interop/convert/imported-alerts.ts";
 import { importDevices } from "../../interop/convert/imported-devices.ts";
@@ -10,11 +16,13 @@ import {
   type PlaceOf,
 } from "../../interop/convert/imported-options.ts";
 import { importSbd } from "../../interop/convert/imported-sbd.ts";
+import { scsiKeyRemarks, withScsiKeys } from "../../interop/convert/imported-scsi-keys.ts";
 import { importStates } from "../../interop/convert/imported-states.ts";
 import { importStops } from "../../interop/convert/imported-stops.ts";
 import type { CorosyncCluster, CorosyncNode } from "../../interop/corosync/corosync-conf.ts";
 import type { AlertDefinition } from "../../model/definition/alert-definition.ts";
 import type { NodeSettings } from "../../model/definition/definition.ts";
+import { plainValue } from "../../model/definition/plain-value.ts";
 import type { PolicyDefinition, PolicyNode } from "../../model/definition/policy-definition.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
@@ -30,6 +38,8 @@ export interface ImportOptions {
   readonly sbdDisk?: string;
   readonly output?: string;
   readonly strict?: boolean;
+  /** Set by `adopt`, which can resolve the cluster's host names, and carries its state over. */
+  readonly live?: { readonly hostAddresses: ReadonlyMap<string, string> };
 }
 
 /** A cluster in Pacemaker's model, independent of the input format. */
@@ -65,6 +75,9 @@ const AS_RESOURCES =
 
 const QUORUM = "- its quorum options are in the corosync.conf: pass that file with --corosync";
 
+const PAIR =
+  "- if one of the two nodes fails, the other has no quorum and stops everything: unlike corosync's two_node, two-node needs fencing; add fencing or an arbiter, or write no-quorum-policy: ignore if both may run the resources in a split (paceline help quorum)";
+
 /** Pacemaker starts nothing with fencing enabled and no device. */
 const PART =
   "- the text has no cluster options; without a fencing device the old cluster must have had stonith-enabled=false; if it has devices, add them and enable fencing";
@@ -86,9 +99,10 @@ export function writeImported(
   const corosync =
     options.corosync === undefined
       ? (source.corosync ?? beside?.corosync)
-      : readCorosync(options.corosync, context.err);
+      : readCorosync(options.corosync, context.err, options.live?.hostAddresses);
   const given = givenAddresses(options.address ?? []);
-  const definition = withNodes(source, corosync, given);
+  const whole = withNodes(source, corosync, given);
+  const definition = options.live === undefined ? whole : withoutState(whole);
   const nodes = nodeSettings(definition, corosync, given);
   const current = (source.isHeartbeat ? currentOptions : importOptions)(definition);
   const placeOf = (id: string) => {
@@ -105,6 +119,7 @@ export function writeImported(
   const hasFencing = imported.devices.length > 0 || (sbd?.remarks.length ?? 0) > 0;
   const isPart = source.mayBePart === true && !hasOptions && !hasFencing;
   const policy = isPart ? withoutFencing(imported.policy) : imported.policy;
+  const devices = imported.devices.map((device) => withScsiKeys(device, corosync));
   const alerts = importAlerts(source.alerts ?? []);
   const isBeside = corosync === undefined && source.isHeartbeat !== true;
   const how = `--address NODE=ADDRESS${isBeside ? ", or --corosync FILE" : ""}`;
@@ -113,18 +128,18 @@ export function writeImported(
     ...current.remarks,
     ...(sbd?.remarks ?? []),
     ...imported.remarks,
+    ...scsiKeyRemarks(devices),
     ...alerts.remarks,
     ...(isPart ? [PART] : []),
     ...(source.hasAcls === true ? [ACLS] : []),
     ...(source.notes ?? []).map((note) => `- ${note}`),
     ...(beside === undefined ? [] : [beside.remark]),
-    ...(source.hasQuorum === true && corosync === undefined ? [QUORUM] : []),
-    ...(corosync === undefined ? [] : notesOf(corosync)).map((note) => `- corosync.conf, ${note}`),
+    ...quorumRemarks(source, corosync, policy),
   ];
   const text = writeDefinition({
     cluster: options.cluster ?? clusterName(definition, corosync),
     policy: withProperties(policy, { ...corosync?.properties, ...sbd?.properties }),
-    devices: imported.devices,
+    devices,
     alerts: alerts.alerts,
     nodes,
     ...(corosync === undefined ? {} : { messaging: corosync.messaging }),
@@ -136,7 +151,11 @@ export function writeImported(
       "- check it: paceline config check",
     ],
   });
-  return writeChecked(context, text, options, [...source.losses, ...imported.losses]);
+  return writeChecked(context, text, options, [
+    ...source.losses,
+    ...imported.losses,
+    ...agentStateLosses(definition),
+  ]);
 }
 
 function withoutFencing(policy: PolicyDefinition): PolicyDefinition {
@@ -162,6 +181,22 @@ function withProperties(
   return { ...policy, properties: plain === undefined ? [...sets, merged] : sets };
 }
 
+function quorumRemarks(
+  source: ForeignCluster,
+  corosync: CorosyncCluster | undefined,
+  policy: PolicyDefinition,
+): string[] {
+  const option = (name: string): string | undefined => plainValue(policy.properties, name);
+  const isUnfencedPair =
+    policy.nodes.filter(({ type }) => type === "member").length === 2 &&
+    parseBoolean(option("fencing-enabled")) === false &&
+    option("no-quorum-policy") !== "ignore";
+  if (corosync === undefined)
+    return [...(source.hasQuorum === true ? [QUORUM] : []), ...(isUnfencedPair ? [PAIR] : [])];
+  const notes = notesOf(corosync).map((note) => `- corosync.conf, ${note}`);
+  return isUnfencedPair && "two-node" in corosync.quorum ? [...notes, PAIR] : notes;
+}
+
 function notesOf({ notes, members }: CorosyncCluster): readonly string[] {
   const unnamed = members.map(({ addresses: [address], line }) => {
     return `line ${line}: the node with the address ${address} is not named: --address NODE=${address}`;
@@ -181,6 +216,7 @@ function importCurrent(policy: PolicyDefinition, placeOf: PlaceOf) {
     ...states.remarks,
     ...stops.remarks,
     ...foreign,
+    ...drbdFenceRemarks(policy, placeOf),
     ...hidden,
     ...ofDevices,
     ...names.remarks,

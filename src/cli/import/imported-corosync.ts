@@ -6,10 +6,14 @@ import type { CliContext } from "../common/cli-context.ts";
 import { readForeignText, readingFile, refuseOtherKind } from "../simulate/cib-text.ts";
 import { readUsableCib } from "../simulate/simulate-input.ts";
 
-export function readCorosync(path: string, err: CliContext["err"]): CorosyncCluster {
+export function readCorosync(
+  path: string,
+  err: CliContext["err"],
+  hostAddresses?: ReadonlyMap<string, string>,
+): CorosyncCluster {
   const text = readForeignText(path, err);
   refuseOtherKind(path, text, "corosync");
-  return readingFile(path, () => readCorosyncConf(text));
+  return readingFile(path, () => readCorosyncConf(text, hostAddresses));
 }
 
 export interface CorosyncBeside {

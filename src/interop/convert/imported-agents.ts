@@ -1,4 +1,5 @@
-import { type PolicyDefinition, primitivesIn } from "../../model/definition/policy-definition.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { resolvedPrimitives } from "../../model/definition/resolved-primitives.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
 
@@ -9,17 +10,35 @@ const INSTEAD: Readonly<Record<string, string>> = {
   "storage-mon": "run smartctl in a command check, and name that check in `requires`",
 };
 
+const UNTESTED =
+  "is not tested with paceline, which provides only part of Pacemaker's tools (paceline help agents); test a takeover before production use";
+
+/** Agents that run, but of which some part needs Pacemaker. */
+const CAVEATS: ReadonlyMap<string, string> = new Map([
+  ["SAPHana", UNTESTED],
+  ["SAPHanaController", UNTESTED],
+  [
+    "drbd",
+    "needs other handlers: crm-fence-peer.sh, crm-unfence-peer.sh and stonith_admin-fence-peer.sh fail without Pacemaker, which freezes I/O or prevents a failover (paceline help drbd)",
+  ],
+  [
+    "drbd-attr",
+    "calls Pacemaker's tools in ways that paceline does not support; use ocf:linbit:drbd as a promotable clone (paceline help drbd)",
+  ],
+  ...["azure-events", "azure-events-az"].map((type) => [type, UNTESTED] as const),
+]);
+
 /** Remarks on resources that can't run here. */
 export function foreignAgents(policy: PolicyDefinition, placeOf: PlaceOf = NOWHERE): string[] {
   const unsupported = unsupportedParts(policy).map(
     ({ id, owner, reason, hint }) => `- ${id}${placeOf(owner)} cannot run here: ${reason}; ${hint}`,
   );
-  const foreign = policy.resources.flatMap(primitivesIn).flatMap(({ id, agent }) => {
-    if (agent !== undefined && /^SAPHana(Controller)?$/.test(agent.type)) {
-      return `- ${id}${placeOf(id)}: ${agent.type} is not tested with paceline, which provides only part of Pacemaker's tools (paceline help agents); test a takeover before production use`;
-    }
-    const instead = agent?.class === "ocf" ? INSTEAD[agent.type] : undefined;
-    if (agent === undefined || instead === undefined) return [];
+  const foreign = resolvedPrimitives(policy).flatMap(({ id, agent }) => {
+    if (agent.class !== "ocf") return [];
+    const caveat = CAVEATS.get(agent.type);
+    if (caveat !== undefined) return `- ${id}${placeOf(id)}: ${agent.type} ${caveat}`;
+    const instead = INSTEAD[agent.type];
+    if (instead === undefined) return [];
     return `- ${id}${placeOf(id)} can't run here (${agent.provider}:${agent.type}): ${instead}`;
   });
   return [...unsupported, ...foreign];

@@ -12,6 +12,8 @@ export interface CorosyncCluster {
   readonly messaging: Readonly<Record<string, string>>;
   readonly quorum: Readonly<Record<string, string | readonly string[]>>;
   readonly properties: Readonly<Record<string, string>>;
+  /** The names that stand in the place of addresses. */
+  readonly hostNames?: readonly string[];
   /** Notes on omitted settings and their alternatives: `line 12: …`. */
   readonly notes: readonly string[];
 }
@@ -39,18 +41,30 @@ const UNSUPPORTED_HINTS: Readonly<Record<string, string>> = {
 };
 
 /** Nodes, links, quorum and transport of a corosync.conf (corosync.conf(5), votequorum(5)). */
-export function readCorosyncConf(text: string): CorosyncCluster {
-  return corosyncCluster(readCorosyncText(text));
+export function readCorosyncConf(
+  text: string,
+  hostAddresses?: ReadonlyMap<string, string>,
+): CorosyncCluster {
+  return corosyncCluster(readCorosyncText(text), hostAddresses);
 }
 
 /** Converts parsed sections, which may also come from the JSON output of pcs. */
-export function corosyncCluster(root: CorosyncSection): CorosyncCluster {
+export function corosyncCluster(
+  root: CorosyncSection,
+  hostAddresses?: ReadonlyMap<string, string>,
+): CorosyncCluster {
+  const hostNames: string[] = [];
+  const addressOf: AddressOf = (host) => {
+    if (isAddress(host)) return host;
+    hostNames.push(host);
+    return hostAddresses?.get(host);
+  };
   const notes: { readonly line: number; readonly text: string }[] = [];
   const note = (line: number, what: string) => notes.push({ line, text: what });
   const totem = joined(sectionsOf(root, "totem"));
   const quorum = joined(sectionsOf(root, "quorum"));
   const listed = sectionsOf(root, "nodelist").flatMap((list) => sectionsOf(list, "node"));
-  const nodes = listed.map((node, index) => readNode(node, index, note));
+  const nodes = listed.map((node, index) => readNode(node, index, note, addressOf));
   const name = lastValue(totem, "cluster_name")?.value;
   for (const { key, value, line } of totem.values) {
     if (UNSUPPORTED_HINTS[key] !== undefined)
@@ -61,8 +75,9 @@ export function corosyncCluster(root: CorosyncSection): CorosyncCluster {
     nodes,
     members: nodes.length === 0 ? membersOf(totem) : [],
     messaging: isMulticast(totem) ? {} : { transport: "unicast" },
-    quorum: { ...quorumOf(quorum, nodes, note), ...deviceOf(quorum, note) },
+    quorum: { ...quorumOf(quorum, nodes, note), ...deviceOf(quorum, note, addressOf) },
     properties: gracePeriodOf(totem, nodes.length, note),
+    ...(hostNames.length > 0 && { hostNames }),
     notes: notes
       .toSorted((a, b) => a.line - b.line)
       .map(({ line, text: what }) => `line ${line}: ${what}`),
@@ -115,16 +130,23 @@ function isMulticast(totem: CorosyncSection): boolean {
   return sectionsOf(totem, "interface").some((each) => lastValue(each, "mcastaddr") !== undefined);
 }
 
+type AddressOf = (host: string) => string | undefined;
 type Note = (line: number, text: string) => void;
 
-function readNode(node: CorosyncSection, index: number, note: Note): CorosyncNode {
+function readNode(
+  node: CorosyncSection,
+  index: number,
+  note: Note,
+  addressOf: AddressOf,
+): CorosyncNode {
   const links = node.values
     .filter(({ key }) => /^ring\d_addr$/.test(key))
     .toSorted((a, b) => (a.key < b.key ? -1 : 1));
   const id = lastValue(node, "nodeid")?.value;
   const hostName = links.find(({ value }) => !isAddress(value))?.value;
   const name = lastValue(node, "name")?.value ?? hostName ?? `node${id ?? index + 1}`;
-  const unresolved = links.filter(({ value }) => !isAddress(value));
+  const addresses = links.map(({ value }) => addressOf(value));
+  const unresolved = links.filter((_, link) => addresses[link] === undefined);
   for (const { key, value, line } of unresolved) {
     note(line, `${key} is the name ${value}: give its address, --address ${name}=ADDRESS`);
   }
@@ -132,7 +154,7 @@ function readNode(node: CorosyncSection, index: number, note: Note): CorosyncNod
   return {
     name,
     ...(id === undefined ? {} : { id }),
-    addresses: links.map(({ value }) => value).filter(isAddress),
+    addresses: addresses.filter((each) => each !== undefined),
     votes: Number(lastValue(node, "quorum_votes")?.value ?? 1),
   };
 }
@@ -184,7 +206,11 @@ function quorumOf(
 }
 
 /** Converts a corosync-qnetd quorum device to an arbiter. */
-function deviceOf(quorum: CorosyncSection, note: Note): Record<string, string> {
+function deviceOf(
+  quorum: CorosyncSection,
+  note: Note,
+  addressOf: AddressOf,
+): Record<string, string> {
   const [device] = sectionsOf(quorum, "device");
   if (device === undefined) return {};
   const host = lastValue(sectionsOf(device, "net")[0], "host");
@@ -192,7 +218,8 @@ function deviceOf(quorum: CorosyncSection, note: Note): Record<string, string> {
     note(device.line, "the quorum device is left out: quorum: { disk: … } or { arbiter: … }");
     return {};
   }
-  if (!isAddress(host.value)) {
+  const arbiter = addressOf(host.value);
+  if (arbiter === undefined) {
     note(host.line, `${host.value} decides splits: quorum: { arbiter: ITS-ADDRESS }`);
     return {};
   }
@@ -200,5 +227,5 @@ function deviceOf(quorum: CorosyncSection, note: Note): Record<string, string> {
     host.line,
     `run an arbiter on ${host.value} in place of corosync-qnetd: paceline help quorum`,
   );
-  return { arbiter: host.value };
+  return { arbiter };
 }

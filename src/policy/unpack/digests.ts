@@ -158,7 +158,7 @@ export class Digests {
     const text = digestText(fields);
     let digest = this.#known.get(text);
     if (digest === undefined) {
-      digest = createHash("md5").update(text).digest("hex");
+      digest = md5(text);
       this.#known.set(text, digest);
     }
     return digest;
@@ -244,5 +244,9 @@ function restartOnly(
 
 /** MD5 of the parameters written as one XML element, sorted by name. */
 export function digestOf(fields: ReadonlyMap<string, string>): string {
-  return createHash("md5").update(digestText(fields)).digest("hex");
+  return md5(digestText(fields));
+}
+
+export function md5(text: string): string {
+  return createHash("md5").update(text).digest("hex");
 }
