@@ -43,11 +43,14 @@ function fakeHost(programs: readonly string[], output = "") {
       calls.push(program.join(" "));
       return output;
     },
+    showUnit: async () => "",
+    resolve: async () => [],
+    drbdSettings: async () => undefined,
     pause: async () => {
       now += 1_000;
     },
   };
-  const { context, texts } = capture({ now: () => now });
+  const { context, texts } = capture({ now: () => now, runDir: join(root, "run") });
   const address = ["node1=10.0.0.1", "node2=10.0.0.2"];
   const usual = { files: [`node2=${file}`], address, timeout: 5_000, yes: true };
   const adopt = (options: Partial<AdoptOptions> = {}, more: Partial<CliContext> = {}) =>
@@ -152,6 +155,19 @@ test.each([
   const { adopt, signals } = fakeHost(["keepalived"]);
   await expect(adopt({}, cluster)).rejects.toThrow(message);
   expect(signals()).toEqual([]);
+});
+
+test("a node's own view does not count as the result of the probes", async () => {
+  const client = await daemon(() => "released", [], []).connect();
+  let isOwnView = false;
+  const request = async (asked: { method: "wait"; timeoutMs: number }) => {
+    isOwnView ||= asked.method === "wait";
+    return { ...(await client.request(asked)), isOwnView };
+  };
+  const cluster = { connect: async () => ({ ...client, request }) } as unknown as CliContext;
+  await expect(fakeHost(["keepalived"]).adopt({}, cluster)).rejects.toThrow(
+    "the DC does not report",
+  );
 });
 
 test("kills keepalived together with a waiting master, and resumes without it", async () => {

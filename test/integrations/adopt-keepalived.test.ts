@@ -1,10 +1,15 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import { CONTAINERS, lacks } from "../support/prerequisites.ts";
 import { ACTIONS, AdoptionLab, LONG_MS, PACELINE, printGap } from "./adoption-lab.ts";
 
 const FILE = "/etc/keepalived/keepalived.conf";
 const NOTIFY = "/etc/keepalived/notify";
+
+const CLEAN_UP = /^rm .*/m.exec(readFileSync(join(ROOT, "src/manual/handover.md"), "utf8"))![0];
 
 const addressOf = (i: number): string => `10.77.0.${100 + i}`;
 
@@ -71,7 +76,17 @@ describe.skipIf(lacks(CONTAINERS, "keepalived"))(
       const before = site.actions();
 
       const addresses = ["--address", "node1=10.77.0.1", "--address", "node2=10.77.0.2"];
-      const [output] = await site.adopt(`node2=${FILE}`, "--cluster", "lab", ...addresses);
+      const args = [`node2=${FILE}`, "--cluster", "lab", ...addresses];
+      const first = site.hosts[0]!;
+      // An abandoned attempt disturbs neither keepalived nor the next attempt.
+      const routing = () => first.must("sh", "-c", "ip route; ip rule");
+      const routingBefore = await routing();
+      const alone = await first.run(PACELINE, "adopt", "--yes", "--timeout", "10s", ...args);
+      expect(alone.stderr).toContain("for paceline on node2");
+      await first.must("systemctl", "disable", "--now", "paceline");
+      expect(await routing()).toBe(routingBefore);
+      await first.must("sh", "-c", CLEAN_UP);
+      const [output] = await site.adopt(...args);
       await printGap(`from keepalived, ${title}`, client);
       expect(output).toMatch(/VI_0 +Started +node1/);
       expect(changes()).toEqual([]);
@@ -79,12 +94,18 @@ describe.skipIf(lacks(CONTAINERS, "keepalived"))(
       expect(await site.unitStates("keepalived")).toEqual(new Set(["inactive", "disabled"]));
       expect(await site.unitStates("paceline")).toEqual(new Set(["active", "enabled"]));
 
-      const first = site.hosts[0]!;
       await first.must(PACELINE, "resource", "migrate", "VI_0", "node2", "--wait");
       expect(await site.holders(addressOf(0))).toBe("node2");
       expect(await first.must("ip", "route", "show", "10.99.0.0/24")).toBe("");
       expect(await first.must("ip", "rule", "show", "table", "100")).toBe("");
       await first.must(PACELINE, "resource", "clear", "VI_0", "--wait");
+
+      await first.powerOff();
+      await site.untilHeld(addressOf(0), "node2");
+      await first.powerOn();
+      await site.untilHeld(addressOf(0), "node1");
+      await first.must(PACELINE, "wait");
+      expect(await site.unitStates("keepalived")).toEqual(new Set(["inactive", "disabled"]));
       await client.awaitNode("node1");
 
       client.forgetLongest();

@@ -5,7 +5,6 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import { BootedContainer } from "../support/booted-container.ts";
-import { formed } from "../support/formed-cluster.ts";
 import { Prober, startEchoes } from "../support/prober.ts";
 
 export const PACELINE = "/usr/local/bin/paceline";
@@ -91,7 +90,7 @@ export class AdoptionLab {
         return await host.must(...ADOPT, "--join", JOIN_FILE);
       }),
     ]);
-    await formed(this.hosts.map((host) => ({ name: host.name, report: () => reportOf(host) })));
+    await this.everywhere(PACELINE, "wait");
     await until("no node's file has the maintenance mode", async () => {
       const files = await this.everywhere("cat", "/etc/paceline/cluster.yaml");
       return files.every((text) => !/maintenance-mode|adopting-from/.test(text));

@@ -1,32 +1,16 @@
 import { expect, test } from "vitest";
-import { Guest } from "./lab/guest.ts";
 import { GuestPair, installApp } from "./lab/guest-pair.ts";
+import { startTarget } from "./lab/iscsi-target.ts";
 import { FAULTS, takesOver, testEvents } from "./lab/machine-events.ts";
 import { eventually } from "./lab/machine-lab.ts";
-import { diskArguments } from "./lab/qemu-arguments.ts";
-
-const TARGET = "iqn.2026-01.org.example:shared";
 
 const pair = new GuestPair({
   address: "app-ip",
   readLedger: (node) => node.sh("cat /srv/data/ledger"),
 });
 
-async function startTarget() {
-  const target = new Guest(pair.lab, 3, diskArguments(pair.lab, "lun", 64));
-  await target.waitUntilUp();
-  await target.sh(`targetcli <<END
-/backstores/block create shared /dev/vdb
-/iscsi create ${TARGET}
-/iscsi/${TARGET}/tpg1/luns create /backstores/block/shared
-/iscsi/${TARGET}/tpg1/acls create iqn.2026-01.org.example:node1
-/iscsi/${TARGET}/tpg1/acls create iqn.2026-01.org.example:node2
-exit
-END`);
-}
-
 test("the manual sets up LVM and ext4 on iSCSI", async () => {
-  await Promise.all([startTarget(), pair.initialize()]);
+  await Promise.all([startTarget(pair.lab), pair.initialize()]);
   for (const node of pair.nodes) await installApp(node, "/srv/data/ledger");
   await pair.runManual("shared-disks", "LVM on iSCSI, with SCSI reservations");
   pair.startClient("10.77.0.100");

@@ -48,13 +48,13 @@ export class BootedContainer {
   /** Resolves when systemd has finished starting; rejects where it does not. */
   async boot(): Promise<void> {
     this.#mount();
-    await this.#start();
+    await this.powerOn();
   }
 
   /** All of its files stay, as on a machine. */
   async reboot(): Promise<void> {
     await this.powerOff();
-    await this.#start();
+    await this.powerOn();
   }
 
   #mount(): void {
@@ -68,7 +68,7 @@ export class BootedContainer {
     if (this.#options.isBare) rmSync(enabled, { recursive: true, force: true });
   }
 
-  async #start(): Promise<void> {
+  async powerOn(): Promise<void> {
     const { namespace } = this.#options;
     const network =
       namespace === undefined

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { recordNotified } from "../../io/alerts/notify-runner.ts";
 import { ownNode } from "../../io/host/own-node.ts";
@@ -17,8 +17,15 @@ import { type Adoption, type HandOverOptions, requireConsent, showActive } from 
 import { FormerKeepalived } from "./former-keepalived.ts";
 import type { FormerManager, ImportInputs } from "./former-manager.ts";
 import { FormerPacemaker } from "./former-pacemaker.ts";
+import {
+  readUnitSettings,
+  refuseUnitTies,
+  showUnitSettings,
+  writeUnitSettings,
+} from "./former-unit.ts";
 import { handOver } from "./hand-over.ts";
-import { adoptingFrom, observingText } from "./observing-definition.ts";
+import { adoptingFrom, managingText, observingText } from "./observing-definition.ts";
+import { refuseUnfencedPair } from "./pacemaker-refusals.ts";
 
 export interface AdoptOptions extends HandOverOptions, ImportInputs {
   readonly from?: string;
@@ -29,6 +36,7 @@ export interface AdoptOptions extends HandOverOptions, ImportInputs {
 
 const CONFIG_DIR = "etc/paceline";
 const STATE_DIR = "var/lib/paceline";
+const RUN_RECORDS = /^(started|guardian|adopt)(\.|$)/;
 
 /** `paceline adopt`: replaces the keepalived or Pacemaker on this host. A second run resumes the first. */
 export async function adoptCommand(
@@ -40,23 +48,34 @@ export async function adoptCommand(
   if (!host.isPrivileged) throw new CliError("NOT_ROOT", "adopt must run as root", "use sudo");
   const installed = installedText(host);
   const given = installed ?? joinedText(options.join);
+  if (given !== undefined && options.definition !== undefined) {
+    context.err(
+      "warning: --definition is ignored, because the hand-over has begun\n→ to begin again: paceline help handover\n",
+    );
+  }
   const manager = findManager(host, given, options.from);
   await manager.checkAdoptable();
   const text = given ?? observingText(await newText(context, manager, options), manager.name);
-  const source = await checkWithAgents(checkBytes(Buffer.from(text), "cluster.yaml"));
+  // The checks apply to the definition that will be in force afterwards.
+  const source = await checkWithAgents(checkBytes(Buffer.from(managingText(text)), "cluster.yaml"));
   const definition = validDefinition(context, source);
   await manager.checkAdoptable(definition);
+  if (given === undefined && options.definition === undefined) refuseUnfencedPair(definition);
   const node = ownNode(definition, host.identity());
   if (node === undefined) {
     const message = "no node of the definition has this host's name or address";
     throw usageError(message, "check --address NODE=ADDRESS on the first node");
   }
   const adoption = { context, host, manager, definition, node, options };
+  await refuseUnitTies(adoption);
+  const unitSettings = await readUnitSettings(adoption);
+  showUnitSettings(adoption, unitSettings);
   await showPlan(adoption);
   if (options.dryRun === true) return EXIT.ok;
   await requireConsent(adoption, "Start paceline on this node, in maintenance mode?");
-  if (installed === undefined) await install(adoption, source.text, options.join);
+  if (installed === undefined) await install(adoption, text, options.join);
   if (host.hasSystemd) await host.run("systemctl", "start", "paceline");
+  writeUnitSettings(adoption, unitSettings);
   await handOver(adoption);
   return EXIT.ok;
 }
@@ -129,7 +148,7 @@ async function showPlan({ context, manager, definition, node }: Adoption): Promi
     showActive(context, title, await manager.active(definition, node));
   } else context.out(`${manager.name} is not running on this host\n`);
   const steps = [
-    "start paceline in maintenance mode, in which it only probes",
+    "start paceline in maintenance mode, in which it only probes and does not fence",
     "check that paceline would leave every resource where it is",
     manager.releaseText,
     "check again, and end paceline's maintenance mode",
@@ -142,6 +161,7 @@ async function showPlan({ context, manager, definition, node }: Adoption): Promi
 async function install(adoption: Adoption, text: string, joinFile?: string): Promise<void> {
   const { context, host, definition } = adoption;
   const directory = join(host.root, CONFIG_DIR);
+  await clearRunDirectory(context);
   await skipFirstNotifications(adoption);
   if (joinFile !== undefined) {
     joinCluster({ ...context, out: () => undefined }, joinFile, directory);
@@ -155,6 +175,25 @@ async function install(adoption: Adoption, text: string, joinFile?: string): Pro
       `  paceline adopt --join ${basename(file)}\n` +
       "  (the file holds the cluster's key: delete it afterwards)\n",
   );
+}
+
+/** The records of an abandoned attempt would count as resources that paceline has started here. */
+async function clearRunDirectory(context: CliContext): Promise<void> {
+  const { runDir } = context;
+  const records = existsSync(runDir)
+    ? readdirSync(runDir).filter((name) => RUN_RECORDS.test(name))
+    : [];
+  if (records.length === 0) return;
+  const client = await context.connect().catch(() => undefined);
+  if (client !== undefined) {
+    client.close();
+    throw new CliError(
+      "ADOPT_REFUSED",
+      "pacelined is still running on this host, without a definition file",
+      "take the way back first: paceline help handover",
+    );
+  }
+  for (const name of records) rmSync(join(runDir, name), { recursive: true });
 }
 
 /** The notify scripts have already run for the current states, and many of them restart a service. */

@@ -1,7 +1,9 @@
+import { lookup } from "node:dns/promises";
 import { readdirSync, readlinkSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { readDrbdSettings } from "../../io/drbd/drbd-tools.ts";
 import { type Host, thisHost } from "../../io/host/own-node.ts";
 import { processStat, readProc } from "../../io/process/proc-files.ts";
 import { runTool } from "../../io/process/run-tool.ts";
@@ -29,6 +31,11 @@ export interface AdoptingHost {
   signal(pid: number, signal: NodeJS.Signals): void;
   /** Returns the program's output, and throws if it fails. */
   run(...program: Program): Promise<string>;
+  /** The values of a unit's properties, whose names are separated by commas; empty without systemd. */
+  showUnit(unit: string, names: string): Promise<string>;
+  /** The addresses of a host name; none if it cannot be resolved. */
+  resolve(name: string): Promise<string[]>;
+  readonly drbdSettings: typeof readDrbdSettings;
   pause(): Promise<void>;
 }
 
@@ -49,14 +56,21 @@ export function realHost(): AdoptingHost {
         if ((error as { code?: unknown }).code !== "ESRCH") throw error;
       }
     },
-    async run(...program) {
-      const { ok, stdout, errors } = await runTool(program, { timeoutMs: TOOL_TIMEOUT_MS });
-      if (ok) return stdout;
-      const hint = "correct that, then run paceline adopt again";
-      throw new CliError("ADOPT_STEP", `${program.join(" ")} failed: ${errors}`, hint);
-    },
+    run,
+    showUnit: async (unit, names) =>
+      hasSystemd() ? await run("systemctl", "show", "--value", `--property=${names}`, unit) : "",
+    resolve: async (name) =>
+      (await lookup(name, { all: true }).catch(() => [])).map(({ address }) => address),
+    drbdSettings: readDrbdSettings,
     pause: () => sleep(PAUSE_MS),
   };
+}
+
+async function run(...program: Program): Promise<string> {
+  const { ok, stdout, errors } = await runTool(program, { timeoutMs: TOOL_TIMEOUT_MS });
+  if (ok) return stdout;
+  const hint = "correct that, then run paceline adopt again";
+  throw new CliError("ADOPT_STEP", `${program.join(" ")} failed: ${errors}`, hint);
 }
 
 function processes(name: string): FoundProcess[] {

@@ -7,19 +7,24 @@ import { CliError } from "../common/cli-error.ts";
 import { setOverride } from "../common/override-change.ts";
 import { settle } from "../common/settle.ts";
 import { PAUSE_MS } from "./adopting-host.ts";
-import { type Adoption, requireConsent, showActive, timeoutOf } from "./adoption.ts";
+import { type Adoption, RESUME, requireConsent, showActive, timeoutOf } from "./adoption.ts";
+import type { ManagerName } from "./former-manager.ts";
 import { managingText } from "./observing-definition.ts";
 
 /** Health checks need a few runs after the daemon's start before they pass. */
 const PLAN_ATTEMPTS = 10;
 const PLAN_INTERVAL_MS = 1_000;
 
-/** The request that ends the maintenance mode. */
-export async function takeOverRequest({ context, manager }: Adoption, client: ControlClient) {
+/** The request that changes the definition; by default, it ends the maintenance mode. */
+export async function takeOverRequest(
+  { context, manager }: Adoption,
+  client: ControlClient,
+  change: (text: string, manager: ManagerName) => string = managingText,
+) {
   const { text, version } = await client.request({ method: "config-show" });
   return {
     method: "config-apply",
-    text: managingText(text),
+    text: change(text, manager.name),
     baseVersion: version,
     author: authorOf(context),
     comment: `adopted from ${manager.name}`,
@@ -29,7 +34,7 @@ export async function takeOverRequest({ context, manager }: Adoption, client: Co
 /** Throws unless paceline's probes have found the resources that the former manager runs. */
 export async function checkProbes(adoption: Adoption, client: ControlClient): Promise<void> {
   const { context, manager, definition, node, options } = adoption;
-  const { resources } = await settle(client, timeoutOf(adoption));
+  const { resources } = await settledStatus(adoption, client);
   const found = resources.flatMap((each) => each.nodes.map((on) => ({ ...each, node: on })));
   showActive(context, "Found by paceline", found);
   const missed = (await manager.active(definition, node)).filter(
@@ -61,9 +66,19 @@ export async function checkPlan(adoption: Adoption, client: ControlClient): Prom
   }
 }
 
-async function steadyPlan(adoption: Adoption, client: ControlClient) {
+/** If the DC is slow to answer, a node reports its own view, which lacks the resources of the others. */
+async function settledStatus(adoption: Adoption, client: ControlClient): Promise<StatusReport> {
   for (let attempt = 1; ; attempt++) {
     const report = await settle(client, timeoutOf(adoption));
+    if (report.isOwnView !== true) return report;
+    if (attempt === PLAN_ATTEMPTS)
+      throw new CliError("TIMED_OUT", "the DC does not report the status in time", RESUME);
+  }
+}
+
+async function steadyPlan(adoption: Adoption, client: ControlClient) {
+  for (let attempt = 1; ; attempt++) {
+    const report = await settledStatus(adoption, client);
     const request = await takeOverRequest(adoption, client);
     const { changes } = await client.request({ ...request, dryRun: true });
     if (changes.length === 0 || attempt === PLAN_ATTEMPTS) return { report, changes };

@@ -9,7 +9,12 @@ import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { importKeepalivedCommand } from "../import/import-keepalived.ts";
 import { type AdoptingHost, optionOf, pathFor, untilEnded } from "./adopting-host.ts";
-import { type FormerManager, type ImportInputs, STOP_PACELINE } from "./former-manager.ts";
+import {
+  type FormerManager,
+  type ImportInputs,
+  STOP_PACELINE,
+  type StateItem,
+} from "./former-manager.ts";
 
 const UNIT = "keepalived.service";
 const DROP_IN = `run/systemd/system/${UNIT}.d/zz-paceline-adopt.conf`;
@@ -26,12 +31,12 @@ const MANUAL_STEPS = [
 
 export class FormerKeepalived implements FormerManager {
   readonly name = "keepalived";
+  readonly units = [UNIT];
   readonly releaseText = "kill and disable keepalived, which leaves its addresses up";
   readonly wayBack = [
     ...STOP_PACELINE,
     "with virtual_routes or virtual_rules: delete the copies that paceline added",
     "on every node, those with addresses first: systemctl enable --now keepalived\n(it removes the addresses until its election ends, after about three advert_int)",
-    "if keepalived was still running and has notify scripts, restart it: paceline ran them with STOP",
   ];
   readonly #host: AdoptingHost;
 
@@ -86,8 +91,8 @@ export class FormerKeepalived implements FormerManager {
     return this.#held(definition).map((resource) => ({ resource, node, role: "Started" }));
   }
 
-  async attributes() {
-    return new Map<string, string>();
+  async state(): Promise<StateItem[]> {
+    return [];
   }
 
   mustEndLast(definition: Definition): boolean {

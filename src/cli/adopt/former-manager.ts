@@ -1,5 +1,8 @@
+import type { WallTime } from "../../core/units.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import type { AttributeScope } from "../../model/reports/control.ts";
 import type { CliContext } from "../common/cli-context.ts";
+import type { OverrideSpec } from "../common/override-change.ts";
 
 export type ManagerName = "keepalived" | "pacemaker";
 
@@ -9,6 +12,16 @@ export interface ActiveResource {
   readonly node: string;
   readonly role: string;
 }
+
+export type StateItem =
+  | {
+      readonly kind: "attribute";
+      readonly scope: AttributeScope;
+      readonly name: string;
+      readonly value: string;
+    }
+  | { readonly kind: "override"; readonly spec: OverrideSpec; readonly expires?: WallTime }
+  | { readonly kind: "ticket"; readonly ticket: string; readonly action: "grant" | "standby" };
 
 export interface ImportInputs {
   /** `NAME=FILE` for each of the other hosts. */
@@ -20,6 +33,7 @@ export interface ImportInputs {
 /** The cluster manager that paceline replaces, as seen from one host. */
 export interface FormerManager {
   readonly name: ManagerName;
+  readonly units: readonly string[];
   /** Describes `prepare` and `release` to the operator. */
   readonly releaseText: string;
   readonly wayBack: readonly string[];
@@ -30,8 +44,8 @@ export interface FormerManager {
   checkAdoptable(definition?: Definition): Promise<void>;
   /** The active resources, as far as this node can see them. */
   active(definition: Definition, node: string): Promise<ActiveResource[]>;
-  /** The transient attributes that agents have set on this node. */
-  attributes(node: string): Promise<ReadonlyMap<string, string>>;
+  /** The current state of the cluster and of this node that the definition does not hold. */
+  state(definition: Definition, node: string, now: WallTime): Promise<StateItem[]>;
   /** Whether other hosts would take resources over if the manager ended here before them. */
   mustEndLast(definition: Definition): boolean;
   /** Runs on all nodes before `release` runs on any. */

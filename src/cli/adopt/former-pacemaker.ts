@@ -1,38 +1,42 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { isIPv4 } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseBoolean } from "../../core/written-boolean.ts";
+import type { WallTime } from "../../core/units.ts";
 import { attribute, children, descendants, type XmlElement } from "../../core/xml/xml-element.ts";
 import { readXml } from "../../core/xml/xml-reader.ts";
 import { readCib } from "../../interop/cib/cib-reader.ts";
-import { stepList } from "../../views/format/step-list.ts";
+import { ownNode } from "../../io/host/own-node.ts";
+import type { Definition } from "../../model/definition/definition.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { importCibCommand } from "../import/import-cib.ts";
+import { readCorosync } from "../import/imported-corosync.ts";
 import { type AdoptingHost, optionOf, pathFor, untilEnded } from "./adopting-host.ts";
-import { type FormerManager, type ImportInputs, STOP_PACELINE } from "./former-manager.ts";
+import {
+  type FormerManager,
+  type ImportInputs,
+  STOP_PACELINE,
+  type StateItem,
+} from "./former-manager.ts";
+import {
+  refuseBooth,
+  refuseDrbdFence,
+  refuseDrbdSettings,
+  refuseOtherKeys,
+  refuseSbd,
+} from "./pacemaker-refusals.ts";
+import { type LiveCib, pacemakerState } from "./pacemaker-state.ts";
 
 const MAINTENANCE = ["crm_attribute", "--name", "maintenance-mode", "--update"] as const;
 
-/** Transient attributes that belong to Pacemaker and not to an agent. */
-const INTERNAL = /^(#|fail-count-|last-failure-|(shutdown|terminate|standby|maintenance)$)/;
-
-const SBD_STEPS = [
-  "cibadmin --query > cib.xml; paceline import cib cib.xml --corosync /etc/corosync/corosync.conf -o cluster.yaml",
-  "add maintenance-mode: true to its properties, and install it and one shared key in /etc/paceline on every node",
-  "on one node: crm_attribute --name stop-all-resources --update true; crm_resource --wait",
-  "on every node: systemctl disable --now pacemaker",
-  "on every node: systemctl disable --now corosync; systemctl disable sbd (never kill sbd)",
-  "if sbd used a disk, on one node: paceline fence wipe-sbd DISK",
-  "on every node: systemctl enable --now paceline",
-  "check paceline fence status, then: paceline property set maintenance-mode=false",
-];
-
 export class FormerPacemaker implements FormerManager {
   readonly name = "pacemaker";
+  readonly units = ["pacemaker.service", "corosync.service"];
   readonly releaseText = "put Pacemaker in maintenance mode, then stop and disable it and corosync";
   readonly wayBack = [
     ...STOP_PACELINE,
+    "with DRBD: restore Pacemaker's handlers on every node, while both copies are UpToDate",
     "on every node: systemctl enable --now corosync pacemaker",
     `when crm_mon shows all nodes and resources: ${MAINTENANCE.join(" ")} false`,
   ];
@@ -58,26 +62,26 @@ export class FormerPacemaker implements FormerManager {
     try {
       const file = join(directory, "cib.xml");
       writeFileSync(file, await this.#host.run("cibadmin", "--query"));
-      return await importCibCommand(context, file, { ...options, corosync });
+      const live = { hostAddresses: await this.#hostAddresses(context, corosync) };
+      return await importCibCommand(context, file, { ...options, corosync, live });
     } finally {
       rmSync(directory, { recursive: true });
     }
   }
 
-  async checkAdoptable(): Promise<void> {
-    if (!(await this.#usesSbd())) return;
-    throw new CliError(
-      "ADOPT_REFUSED",
-      "Pacemaker cannot be adopted while sbd holds the watchdog: paceline needs that device, and sbd may reset a node that leaves with active resources",
-      `switch over by hand, with an outage:\n${stepList(SBD_STEPS).trimEnd()}`,
-    );
-  }
-
-  async #usesSbd(): Promise<boolean> {
-    if (this.#host.processes("sbd").length > 0) return true;
-    if (!this.isRunning()) return false;
-    const { properties = [] } = (await this.#cib()).definition ?? {};
-    return properties.some(({ values }) => parseBoolean(values.get("have-watchdog") ?? ""));
+  async checkAdoptable(definition?: Definition): Promise<void> {
+    const host = this.#host;
+    const cib = this.isRunning() ? await this.#cib() : undefined;
+    refuseSbd(host, cib);
+    if (cib !== undefined) {
+      refuseBooth(cib);
+      refuseDrbdFence(cib.definition);
+    }
+    if (definition === undefined) return;
+    refuseDrbdFence(definition.policy);
+    await refuseDrbdSettings(host, definition);
+    const node = ownNode(definition, host.identity());
+    if (cib !== undefined && node !== undefined) refuseOtherKeys(host, cib, definition, node);
   }
 
   async active() {
@@ -92,9 +96,8 @@ export class FormerPacemaker implements FormerManager {
       );
   }
 
-  async attributes(node: string) {
-    const own = (await this.#cib()).status?.nodes.find(({ name }) => name === node);
-    return new Map([...(own?.attributes ?? [])].filter(([name]) => !INTERNAL.test(name)));
+  async state({ policy }: Definition, node: string, now: WallTime): Promise<StateItem[]> {
+    return pacemakerState(await this.#cib(), policy, node, now);
   }
 
   mustEndLast(): boolean {
@@ -104,6 +107,8 @@ export class FormerPacemaker implements FormerManager {
   async prepare(): Promise<void> {
     await this.#host.run(...MAINTENANCE, "true");
     await this.#host.run("crm_resource", "--wait");
+    // A node that booted into Pacemaker from now on could fence the peers that have left it.
+    if (this.#host.hasSystemd) await this.#host.run("systemctl", "disable", ...this.units);
   }
 
   async release(waitForTurn: () => Promise<void>): Promise<void> {
@@ -132,8 +137,27 @@ export class FormerPacemaker implements FormerManager {
     await untilEnded(host, name);
   }
 
-  async #cib() {
-    return readCib(await this.#host.run("cibadmin", "--query"));
+  async #cib(): Promise<LiveCib> {
+    const { definition, status } = readCib(await this.#host.run("cibadmin", "--query"));
+    if (definition !== undefined && status !== undefined) return { definition, status };
+    throw new CliError(
+      "ADOPT_STEP",
+      "cibadmin did not print a valid CIB",
+      "see crm_verify --live-check",
+    );
+  }
+
+  /** Resolves the host names in a corosync.conf. Debian maps a host's own name to a loopback address. */
+  async #hostAddresses(context: CliContext, file: string): Promise<Map<string, string>> {
+    const found = new Map<string, string>();
+    for (const name of readCorosync(file, context.err).hostNames ?? []) {
+      const usable = (await this.#host.resolve(name)).filter(
+        (each) => !/^(127\.|::1$|fe80:)/i.test(each),
+      );
+      const address = usable.find(isIPv4) ?? usable[0];
+      if (address !== undefined) found.set(name, address);
+    }
+    return found;
   }
 
   async #resources(): Promise<XmlElement[]> {

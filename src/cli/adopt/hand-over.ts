@@ -8,7 +8,8 @@ import { verifyHealthy } from "../common/health-verdict.ts";
 import { settleAndVerify } from "../common/settle.ts";
 import { type Adoption, RESUME, requireConsent, timeoutOf } from "./adoption.ts";
 import { checkPlan, checkProbes, takeOverRequest } from "./adoption-checks.ts";
-import { adoptingFrom } from "./observing-definition.ts";
+import { adoptingFrom, fencingText, isObserving, managingText } from "./observing-definition.ts";
+import { transferState } from "./state-transfer.ts";
 
 /** The transient attribute in which each node publishes its stage. A reboot therefore resets the stage. */
 const STAGE = "adopt-stage";
@@ -19,8 +20,9 @@ const STAGE = "adopt-stage";
  *     holding:N  the manager must end last here; N grows while the command is waiting
  *     ended      the manager is being killed
  *     released   the manager is disabled, and the resources were probed again
+ *     unfenced   fencing is on, and a further probe has unfenced the node and ordered its units
  */
-const STAGES = ["probed", "confirmed", "holding", "ended", "released"] as const;
+const STAGES = ["probed", "confirmed", "holding", "ended", "released", "unfenced"] as const;
 type Stage = (typeof STAGES)[number];
 
 /** Runs this node's part of a hand-over, in step with the same command on the other nodes. */
@@ -56,14 +58,18 @@ class HandOver {
       adoption,
       `Replace ${manager.name} on this node? Nothing fails over until all nodes have finished.`,
     );
-    if (manager.isRunning()) await manager.prepare();
+    if (manager.isRunning()) await this.#prepare();
     await this.#reach("confirmed", "confirmation");
     await manager.release(() => this.#waitForTurn());
     if (host.hasSystemd) await host.run("systemctl", "enable", "paceline");
     context.out(`${manager.name} has ended on this node\n`);
     await this.#probe();
     await this.#reach("released", `${manager.name} to end`);
-    await this.#takeOver();
+    await this.#advance("released", fencingText, (text) => !isObserving(text));
+    await waitFor(adoption, async () => missingMembers(await this.#status()));
+    await this.#probe();
+    await this.#reach("unfenced", "the last probes");
+    await this.#advance("unfenced", managingText, isFinished);
     await this.#client.request({
       method: "attribute",
       action: "delete",
@@ -75,14 +81,22 @@ class HandOver {
   }
 
   async #observe(): Promise<void> {
-    const { context, manager, node } = this.#adoption;
+    const { context } = this.#adoption;
     // Many agents set their promotion score only in a recurring monitor, which does not run yet.
-    for (const [name, value] of await manager.attributes(node)) await this.#set(name, value);
+    await transferState(this.#adoption, this.#client);
     await this.#probe();
     await this.#reach("probed", "paceline adopt");
     await checkProbes(this.#adoption, this.#client);
     await checkPlan(this.#adoption, this.#client);
     context.out("\n");
+  }
+
+  /** The former manager may have handled a failure while the operator was reading. */
+  async #prepare(): Promise<void> {
+    const { manager } = this.#adoption;
+    await manager.checkAdoptable();
+    await manager.prepare();
+    await transferState(this.#adoption, this.#client);
   }
 
   /** Nothing is monitored in maintenance mode, and the former manager may have moved a resource. */
@@ -113,16 +127,20 @@ class HandOver {
     await this.#set(STAGE, "ended");
   }
 
-  /** Every node tries this, and the first one succeeds. */
-  async #takeOver(): Promise<void> {
+  /** Changes the definition while all nodes are at a stage. Every node tries this, and the first one succeeds. */
+  async #advance(
+    stage: Stage,
+    change: typeof fencingText,
+    isDone: (text: string) => boolean,
+  ): Promise<void> {
     await waitFor(this.#adoption, async () => {
       try {
-        if (await this.#isFinished()) return undefined;
-        const request = await takeOverRequest(this.#adoption, this.#client);
+        if (isDone(await this.#text())) return undefined;
+        const request = await takeOverRequest(this.#adoption, this.#client, change);
         await checkPlan(this.#adoption, this.#client);
         // A node that was lost during the check must not be fenced by the take-over.
-        const late = await this.#lateNodes("released");
-        if (await this.#isFinished()) return undefined;
+        const late = await this.#lateNodes(stage);
+        if (isDone(await this.#text())) return undefined;
         if (late.length > 0) return `paceline adopt on ${late.join(", ")}`;
         await this.#client.request(request, { timeoutMs: 60_000 });
         return undefined;
@@ -138,7 +156,7 @@ class HandOver {
     await this.#set(STAGE, stage);
     await waitFor(this.#adoption, async () => {
       const late = await this.#lateNodes(stage);
-      if (late.length === 0 || (await this.#isFinished())) return undefined;
+      if (late.length === 0 || isFinished(await this.#text())) return undefined;
       return `${awaited} on ${late.join(", ")}`;
     });
   }
@@ -155,8 +173,8 @@ class HandOver {
     );
   }
 
-  async #isFinished(): Promise<boolean> {
-    return adoptingFrom((await this.#client.request({ method: "config-show" })).text) === undefined;
+  async #text(): Promise<string> {
+    return (await this.#client.request({ method: "config-show" })).text;
   }
 
   #status(): Promise<StatusReport> {
@@ -167,6 +185,10 @@ class HandOver {
     const scope = "transient";
     await this.#client.request({ method: "attribute", action: "set", scope, name, value });
   }
+}
+
+function isFinished(text: string): boolean {
+  return adoptingFrom(text) === undefined;
 }
 
 function hasReached(value: string, stage: Stage): boolean {

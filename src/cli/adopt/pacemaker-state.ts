@@ -1,0 +1,89 @@
+import { findResource } from "../../cib/override-target.ts";
+import type { WallTime } from "../../core/units.ts";
+import { isTrue } from "../../core/written-boolean.ts";
+import { clusterAttributes, isAgentAttribute } from "../../interop/convert/imported-agent-state.ts";
+import { valuesOf } from "../../interop/convert/imported-devices.ts";
+import { manualMove, NODE_STATES } from "../../interop/convert/imported-states.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { AttributeScope } from "../../model/reports/control.ts";
+import { parseDateTime } from "../../policy/rules/date-time.ts";
+import type { StateItem } from "./former-manager.ts";
+
+export interface LiveCib {
+  readonly definition: PolicyDefinition;
+  readonly status: ClusterStatus;
+}
+
+/** Node attributes that belong to Pacemaker and not to an agent. */
+const INTERNAL = /^(#|fail-count-|last-failure-|(shutdown|terminate|standby|maintenance)$)/;
+
+/** The state of the cluster and of one node that the adopted definition does not hold. */
+export function pacemakerState(
+  cib: LiveCib,
+  adopted: PolicyDefinition,
+  node: string,
+  now: WallTime,
+): StateItem[] {
+  const permanent = nodeAttributes(cib.definition, node);
+  const transient = cib.status.nodes.find(({ name }) => name === node)?.attributes ?? new Map();
+  const written = nodeAttributes(adopted, node);
+  const unwritten = [...permanent].filter(
+    ([name]) => !written.has(name) || isAgentAttribute(name, adopted),
+  );
+  // As in Pacemaker, a transient attribute replaces a permanent one.
+  const states = NODE_STATES.filter((name) => isTrue(transient.get(name) ?? permanent.get(name)));
+  return [
+    ...attributeItems("cluster", clusterAttributes(cib.definition)),
+    ...attributeItems("permanent", unwritten),
+    ...attributeItems("transient", transient),
+    ...states.map((kind): StateItem => ({ kind: "override", spec: { kind, target: node } })),
+    ...moveItems(cib.definition, adopted, now),
+    ...ticketItems(cib.status, adopted),
+  ];
+}
+
+function nodeAttributes({ nodes }: PolicyDefinition, node: string): Map<string, string> {
+  const sets = nodes.find(({ name }) => name === node)?.attributes ?? [];
+  return valuesOf(sets.filter(({ rule }) => rule === undefined));
+}
+
+function attributeItems(scope: AttributeScope, values: Iterable<[string, string]>): StateItem[] {
+  return [...values]
+    .filter(([name]) => !INTERNAL.test(name))
+    .map(([name, value]) => ({ kind: "attribute", scope, name, value }));
+}
+
+function moveItems(
+  { constraints }: PolicyDefinition,
+  adopted: PolicyDefinition,
+  now: WallTime,
+): StateItem[] {
+  return (
+    constraints
+      .flatMap((each) => manualMove(each) ?? [])
+      // Fence devices are no longer resources, and Pacemaker keeps the bans of a removed node.
+      .filter(
+        ({ target, node }) =>
+          findResource(adopted, target) && adopted.nodes.some(({ name }) => name === node),
+      )
+      .flatMap(({ until, ...spec }): StateItem[] => {
+        if (until === undefined) return [{ kind: "override", spec }];
+        const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+        const expires = (parseDateTime(until, timeZone) ?? 0) * 1_000;
+        return expires > now ? [{ kind: "override", spec, expires }] : [];
+      })
+  );
+}
+
+function ticketItems(
+  { tickets = [] }: ClusterStatus,
+  { constraints }: PolicyDefinition,
+): StateItem[] {
+  return tickets
+    .filter(({ id }) => constraints.some((each) => each.kind === "ticket" && each.ticket === id))
+    .flatMap(({ id: ticket, granted, standby }): StateItem[] => [
+      ...(granted ? [{ kind: "ticket", ticket, action: "grant" } as const] : []),
+      ...(standby ? [{ kind: "ticket", ticket, action: "standby" } as const] : []),
+    ]);
+}
