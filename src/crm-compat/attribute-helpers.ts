@@ -180,8 +180,24 @@ export const attrdUpdater: Helper = async (context, args) => {
     await context.ask({ ...request, action: "set", ...option });
   }
   if (action !== "update-delay") await context.ask({ ...request, ...change });
+  if (action === "delete") await recordDeletion(context, request);
   return 0;
 };
+
+interface TransientTarget {
+  readonly method: "attribute";
+  readonly name: string;
+  readonly scope: "transient";
+  readonly node?: string;
+}
+
+/** Pacemaker's attribute daemon keeps the name of a deleted attribute, so a query finds an empty value. */
+async function recordDeletion(context: HelperContext, request: TransientTarget): Promise<void> {
+  if (request.name.startsWith("paceline-")) return;
+  const name = optionAttribute("delete", request.name);
+  // The deletion has succeeded even if this is refused, as for an offline node.
+  await context.ask({ ...request, action: "set", name, value: "true" }).catch(() => undefined);
+}
 
 /** The attributes that tell the DC about `--delay` and `--private`. */
 function storedOptions(options: ParsedOptions, name: string): { name: string; value: string }[] {
@@ -196,10 +212,15 @@ function storedOptions(options: ParsedOptions, name: string): { name: string; va
 async function queryTransient(
   context: HelperContext,
   options: ParsedOptions,
-  request: { method: "attribute"; name: string; scope: "transient"; node?: string },
+  request: TransientTarget,
 ): Promise<number> {
-  const get = async (node?: string): Promise<AttributeAnswer> =>
-    await context.ask({ ...request, action: "get", ...optional("node", node ?? request.node) });
+  const get = async (node?: string): Promise<AttributeAnswer> => {
+    const query = { ...request, action: "get", ...optional("node", node) } as const;
+    const answer = await context.ask(query);
+    if (answer.value !== null) return answer;
+    const deleted = await context.ask({ ...query, name: optionAttribute("delete", request.name) });
+    return deleted.value === null ? answer : { ...answer, value: "" };
+  };
   const answers: AttributeAnswer[] = [];
   if (options.has("all")) {
     const { nodes } = await context.ask({ method: "status" });

@@ -30,7 +30,8 @@ const CRM_RESOURCE: OptionTable = {
   ignored: ["flag", "V", "verbose", "f", "force"],
   utilization: ["flag", "z", "utilization"],
   meta: ["flag", "m", "meta"],
-  values: ["value", "v", "parameter-value", "t", "T"],
+  value: ["value", "v", "parameter-value"],
+  values: ["value", "t", "T"],
   unsupported: ["flag", "n", "operation", "I", "interval", "u", "lifetime", "promoted", "master"],
 };
 
@@ -57,6 +58,7 @@ export const crmResource: Helper = async (context, args) => {
     case undefined:
       throw usage("what is to be done?");
     default:
+      if (options.has("utilization")) return await confirmUtilization(context, options, action);
       throw new HelperError(
         HELPER_EXIT.unimplemented,
         "resources are changed in cluster.yaml only: paceline config edit",
@@ -86,6 +88,35 @@ async function getParameter(context: HelperContext, options: ParsedOptions): Pro
   if (value === null) throw noSuch();
   context.out(`${value}\n`);
   return 0;
+}
+
+/**
+ * Succeeds if the definition already has the requested utilization. Agents may not change it, because
+ * a new value can stop or move resources without the review that an edit gets.
+ */
+async function confirmUtilization(
+  context: HelperContext,
+  options: ParsedOptions,
+  action: string,
+): Promise<number> {
+  const name = options.get(action) ?? "";
+  const resource = resourceOf(options);
+  const wanted = action === "delete-parameter" ? null : options.get("value");
+  if (wanted === undefined) throw usage("which value? Use --parameter-value");
+  const { value } = await context.ask({
+    method: "setting",
+    section: "utilization",
+    name,
+    resource,
+  });
+  if (value === wanted) return 0;
+  const id = resourceIdOf(resource);
+  const edit =
+    wanted === null
+      ? `remove ${name} from the utilization of ${id}`
+      : `give ${id} utilization: { ${name}: ${wanted} }`;
+  const message = `agents cannot change utilization: ${edit} with \`paceline config edit\`, or disable the update in the agent's parameters`;
+  throw new HelperError(HELPER_EXIT.unimplemented, message);
 }
 
 /** The node that a ban without --node means: the only one that runs the resource, or has it promoted. */

@@ -91,6 +91,7 @@ describe.each(WAYS)("helper commands for attributes, %s", (_, isPiped) => {
       ["node1/transient/#health-x", "green"],
       ["node2/transient/paceline-private-t", "true"],
       ["node2/transient/t", "1"],
+      ["node1/transient/paceline-delete-load", "true"],
     ]);
   });
 

@@ -159,3 +159,31 @@ test("scores, planned actions and completed operations are listed", async () => 
   cluster.runFor(10_000);
   expect(await run("crm_simulate -L")).toBe("0 Transition Summary:");
 });
+
+test.each(["node1", "node2"])("a deleted attribute of %s has an empty value", async (node) => {
+  const { cluster, run } = helpers();
+  const queryAfter = async (change: string) => {
+    expect(await run(`attrd_updater -n a -N ${node} ${change}`)).toBe("0");
+    cluster.runFor(2_000);
+    return await run(`attrd_updater -n a -N ${node} -Q`);
+  };
+  expect(await run(`attrd_updater -n a -N ${node} -Q`)).toBe("105");
+  await queryAfter("-U 1");
+  expect(await queryAfter("-D")).toBe(`0 name="a" host="${node}" value=""`);
+  expect(await run(`crm_attribute -l reboot -n a -N ${node} -G`)).toBe("105");
+  expect(await queryAfter("-U 2")).toContain('value="2"');
+});
+
+test("the utilization updates of VirtualDomain succeed only if the definition agrees", async () => {
+  const { run } = helpers();
+  for (const [line, expected] of Object.entries({
+    "crm_resource -r db -z -p cpu -v 2": "0",
+    "crm_resource -r db -z -p cpu -v 4": "3",
+    "crm_resource -r db -z -p cpu": "64",
+    "crm_resource --resource=db --utilization --delete-parameter=hv_memory": "0",
+    "crm_resource --resource=db --utilization --delete-parameter=cpu": "3",
+    "crm_resource -r none -z -d cpu": "105",
+  })) {
+    expect(await run(line), line).toBe(expected);
+  }
+});

@@ -32,7 +32,7 @@ export function unreadyResources(attributes: Iterable<readonly [string, string]>
   return found;
 }
 
-const OPTIONS = ["delay", "private"] as const;
+const OPTIONS = ["delay", "private", "delete"] as const;
 
 /** Holds an option that `attrd_updater` was given for an attribute. The delay is in milliseconds. */
 export function optionAttribute(option: (typeof OPTIONS)[number], attribute: string): string {
