@@ -1,5 +1,6 @@
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { isInternalAttribute } from "../../model/agents/internal-attributes.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { plain } from "../../views/format/paint.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
@@ -102,21 +103,23 @@ export async function attributeCommand(
   );
 }
 
-/** Shows the values that rules see, including those from agents and checks. */
+/** Shows the values that rules see, including those from agents and checks. Internal ones must be named. */
 async function showAttributes(
   context: CliContext,
   node: string | undefined,
   names: readonly string[],
 ): Promise<ExitCode> {
   const report = await withClient(context, (client) => client.request({ method: "status" }));
-  const byNode = new Map(report.nodes.map(({ name, attributes }) => [name, attributes]));
-  if (node !== undefined) {
-    const pairs = Object.entries(byNode.get(knownNode(report, node))!);
-    return printPairs(
-      context,
-      pairs.filter(([name]) => names.length === 0 || names.includes(name)),
-    );
-  }
+  const isShown = ([name, value]: [string, string]): boolean =>
+    names.length === 0 ? !isInternalAttribute(name, value) : names.includes(name);
+  const byNode = new Map(
+    report.nodes.map(({ name, attributes }) => [
+      name,
+      Object.fromEntries(Object.entries(attributes).filter(isShown)),
+    ]),
+  );
+  if (node !== undefined)
+    return printPairs(context, Object.entries(byNode.get(knownNode(report, node))!));
   if (context.json) printJson(context, Object.fromEntries(byNode));
   else
     for (const [name, attributes] of byNode) {

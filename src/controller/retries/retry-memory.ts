@@ -1,11 +1,7 @@
 import type { Millis, WallTime } from "../../core/units.ts";
+import { RETRY_PREFIX, RETRY_VALUE } from "../../model/agents/internal-attributes.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { BACK_OFF_RESET_MS, type RetryMemory } from "./retry-schedule.ts";
-
-/** `retry-web` holds the number of retry rounds of `web` and the time of the last, on the node of that retry. */
-const PREFIX = "retry-";
-
-const VALUE = /^(\d{1,4}) (\d{1,15})$/;
 
 interface NotedTry extends RetryMemory {
   readonly node: string;
@@ -15,7 +11,7 @@ interface NotedTry extends RetryMemory {
 /** The order that records a retry. */
 export function writeMemory(name: string, round: number, wall: WallTime) {
   const value = `${Math.min(round, 9_999)} ${wall}`;
-  return { kind: "set-attribute", name: PREFIX + name, value } as const;
+  return { kind: "set-attribute", name: RETRY_PREFIX + name, value } as const;
 }
 
 /** The latest retry of a resource that any node has recorded. */
@@ -24,7 +20,7 @@ export function latestMemory(
   name: string,
   wall: WallTime,
 ): RetryMemory | undefined {
-  const noted = notedTries(statuses, wall).filter((each) => each.name === PREFIX + name);
+  const noted = notedTries(statuses, wall).filter((each) => each.name === RETRY_PREFIX + name);
   return noted.sort((a, b) => a.ageMs - b.ageMs)[0];
 }
 
@@ -36,7 +32,7 @@ export function outdatedMemories(statuses: CollectedStatus, wall: WallTime): Not
 function notedTries(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
   return statuses.memberNames().flatMap((node) =>
     Object.entries(statuses.get(node)?.attributes ?? {}).flatMap(([name, value]) => {
-      const found = name.startsWith(PREFIX) ? VALUE.exec(value) : null;
+      const found = name.startsWith(RETRY_PREFIX) ? RETRY_VALUE.exec(value) : null;
       if (found === null) return [];
       // The clocks of two DCs may differ.
       const ageMs: Millis = Math.max(0, wall - Number(found[2]));
