@@ -201,7 +201,7 @@ checks:
   app: { http: http://127.0.0.1/health, interval: 10s }
   base: { tcp: ["10.0.0.20:5432"] }
   disk: { command: test -w /srv, weight: 100 }
-  # space: { disk: /srv, free: 5% }   # or a size, such as 2GB
+  # space: { disk: /srv, free: 5% }   # or a size, such as 2GB; with mounted: true, it must be a mount point
   # ram: { memory: 256MB }            # the memory that must be available; or a percentage
   # busy: { load: 4 }                 # the highest load average per processor
 

@@ -1,9 +1,13 @@
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { loadComplaint } from "../../src/io/probes/capacity-probe.ts";
 import { probeWithReasons } from "../../src/io/probes/check-probe.ts";
+import { mountComplaint } from "../../src/io/probes/mount-tables.ts";
 import { parseFreeSpace, shortage } from "../../src/model/definition/capacity-check.ts";
+import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const load = (check: string) =>
   loadDefinition(
@@ -35,4 +39,37 @@ test("a value that equals the limit passes", () => {
   expect(shortage(parseFreeSpace("25%")!, 0, 4096)).toBe("0 kB (0%) available, less than 25%");
   expect(loadComplaint(2, 8, 4)).toBeUndefined();
   expect(loadComplaint(2, 9, 4)).toBe("the load is 2.25 per processor, more than 2");
+});
+
+test.skipIf(lacks(NAMESPACES))("a read-only or unmounted file system fails", async () => {
+  const directory = mkdtempSync(`${tmpdir()}/paceline-disk-`);
+  const [target, link] = [`${directory}/my data`, `${directory}/link`];
+  onTestFinished(() => {
+    spawnSync("umount", [target]);
+    rmSync(directory, { recursive: true });
+  });
+  mkdirSync(target);
+  symlinkSync(target, link);
+  const complaint = async (more = "") =>
+    (await probe(`disk: ${link}/, free: 1kB${more}`)).complaint;
+  expect(await complaint(", mounted: true")).toMatch(/: no file system is mounted there$/);
+  execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "none", target]);
+  expect(await complaint(", mounted: true")).toBeUndefined();
+  execFileSync("mount", ["-o", "remount,ro", target]);
+  expect(await complaint()).toMatch(/: the file system is read-only$/);
+});
+
+test.each([
+  ["/srv/db", "/srv is in /etc/fstab, but is not mounted"],
+  ["/srv2", undefined],
+  ["/old", undefined],
+  ["/shared", undefined],
+  ["/var/lib", undefined],
+  ["/broken", "the file system is read-only"],
+])("the mount tables give %s the complaint %s", (path, complaint) => {
+  const mounts =
+    "b /var xfs ro 0 0\nc /var xfs rw 0 0\na / ext4 rw,errors=remount-ro 0 0\nd /broken ext4 rw,emergency_ro 0 0\n";
+  const fstab =
+    "c /var xfs defaults\n#e /old xfs defaults\nf\t/srv/\txfs\tnofail\ng /shared xfs noauto\nh none swap sw\n";
+  expect(mountComplaint(path, false, { mounts, fstab })).toBe(complaint);
 });

@@ -29,7 +29,10 @@ export function readCapacityCheck(
     case "disk": {
       const path = read(kind, parsePath, "an absolute path on the file system, such as /var");
       const free = read("free", parseFreeSpace, FREE_HINT) ?? DEFAULT_FREE;
-      return path === undefined ? undefined : { kind, path, free };
+      const isMountPoint = fields.boolean("mounted");
+      return path === undefined
+        ? undefined
+        : { kind, path, free, ...(isMountPoint !== undefined && { isMountPoint }) };
     }
     case "memory": {
       const free = read(kind, parseFreeSpace, FREE_HINT);

@@ -3,7 +3,12 @@ export type FreeSpace = { readonly bytes: number } | { readonly percent: number 
 
 /** A check that compares a measurement of the host with a limit. */
 export type CapacityCheck =
-  | { readonly kind: "disk"; readonly path: string; readonly free: FreeSpace }
+  | {
+      readonly kind: "disk";
+      readonly path: string;
+      readonly free: FreeSpace;
+      readonly isMountPoint?: boolean;
+    }
   | { readonly kind: "memory"; readonly free: FreeSpace }
   | { readonly kind: "load"; readonly perCore: number };
 
