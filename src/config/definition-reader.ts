@@ -14,6 +14,7 @@ import { checkInheritedAddresses } from "./checks/inherited-addresses.ts";
 import { findRestartingClones } from "./checks/interleave-checks.ts";
 import { checkNodes, checkTransport } from "./checks/node-checks.ts";
 import { findOrderLoops } from "./checks/order-loops.ts";
+import { checkProbePorts } from "./checks/probe-port-checks.ts";
 import { checkProviderAddresses } from "./checks/provider-checks.ts";
 import { checkReferences } from "./checks/reference-checks.ts";
 import { checkResources, promotableIds } from "./checks/resource-checks.ts";
@@ -199,6 +200,7 @@ function checkSections(
   checkResources(context, sections.resources, nodes);
   checkInheritedAddresses(context, sections);
   checkVirtualMacs(context, sections);
+  checkProbePorts(context, sections);
   checkProviderAddresses(context, sections, nodes);
   checkElasticAddresses(context, sections);
   checkAddressCount(context, sections.resources);

@@ -27,6 +27,16 @@ test.each<[string, string, Feature[]?]>([
     "the agent provider-address",
     "resources: { p: { agent: provider-address, params: { kind: command, address: a, assign: b, holder: c } } }",
   ],
+  [
+    "the agent probe-port",
+    "resources: { p: { agent: probe-port, params: { port: 61000 } } }",
+    FEATURES.filter((each) => each !== "probe-port"),
+  ],
+  [
+    "mounted in a disk check",
+    "checks: { space: { disk: /, mounted: false } }",
+    FEATURES.filter((each) => each !== "mounted-check"),
+  ],
   ["the agent redis", "templates: { t: { agent: redis } }"],
   ["notify", `${RESOURCE}, notify: /etc/notify.sh } }`],
   ["requires", `checks: { up: { command: "true" } }\n${RESOURCE}, requires: up } }`],

@@ -32,6 +32,7 @@ test("our own agents are listed, helpers and what is not executable are not", ()
     "paceline:mysql",
     "paceline:one",
     "paceline:postgresql",
+    "paceline:probe-port",
     "paceline:provider-address",
     "paceline:redis",
     "paceline:service",
@@ -47,7 +48,16 @@ test("an agent is found by its name, or it is said why not", () => {
 });
 
 describe("the meta-data of our agents is complete", () => {
-  const agents = ["dummy", "postgresql", "provider-address", "redis", "service", "stateful", "vip"];
+  const agents = [
+    "dummy",
+    "postgresql",
+    "probe-port",
+    "provider-address",
+    "redis",
+    "service",
+    "stateful",
+    "vip",
+  ];
   test.each(agents)("%s", async (type) => {
     const answer = await readMetaData({ class: "ocf", provider: "paceline", type });
     const result = parseMetaData("xml" in answer ? answer.xml : answer.error);

@@ -30,6 +30,7 @@ export interface SafetyDecision {
 const ADDRESS_AGENTS = [
   "vip",
   "provider-address",
+  "probe-port",
   "IPaddr",
   "IPaddr2",
   "IPv6addr",

@@ -73,6 +73,7 @@ export const BUILTIN_PARAMS: Readonly<Record<string, Readonly<Record<string, Par
       assign: TEXT,
       holder: TEXT,
     },
+    "probe-port": { port: NUMBER },
     postgresql: {
       ...REPLICATED,
       max_retained_wal: TEXT,
@@ -150,7 +151,8 @@ function wantedOf(content: ParameterContent, name: string, text: string) {
   if (name === "replication_ca_file" && !/^(\/[^\n\r\0]+|system)?$/.test(text)) {
     return { what: "an absolute path", hint: "like /etc/postgresql/ca.crt" };
   }
-  if (name === "copy_port" && text !== "" && !(/^[1-9]\d*$/.test(text) && Number(text) < 65_536)) {
+  const isPort = name === "port" || (name === "copy_port" && text !== "");
+  if (isPort && !(/^[1-9]\d*$/.test(text) && Number(text) < 65_536)) {
     return { what: "a port number", hint: "from 1 to 65535" };
   }
   if (name === "restore_command" && /[\n\r\0]/.test(text)) {

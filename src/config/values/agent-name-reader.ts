@@ -11,6 +11,7 @@ export const BUILTIN_AGENTS: readonly string[] = [
   "redis",
   "stateful",
   "provider-address",
+  "probe-port",
   "postgresql",
   "mysql",
 ];

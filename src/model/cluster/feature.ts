@@ -29,6 +29,8 @@
  * - `drbd`: keep the record of outdated DRBD copies, and promote none of them.
  * - `database-settings`: read the short form `redis`, and apply PostgreSQL's `parameters`, `hba` and other later settings.
  * - `observe-only`: read a definition with that property.
+ * - `probe-port`: read and run a resource with that agent.
+ * - `mounted-check`: read a disk check with `mounted`.
  * - `mysql`: read that short form, and run its agent.
  * - `sites`: read a node's `site` and a database's `provider-address`, and put a site in standby.
  */
@@ -62,6 +64,8 @@ export const FEATURES = [
   "drbd",
   "database-settings",
   "observe-only",
+  "probe-port",
+  "mounted-check",
   "mysql",
   "sites",
 ] as const;
