@@ -8,6 +8,7 @@ import { COMMIT, VERSION } from "../core/version.ts";
 import { AgentFileWatch } from "../io/agents/agent-file-watch.ts";
 import { settleOrphans, withUnfinishedRuns } from "../io/agents/agent-orphans.ts";
 import { traceDirectory } from "../io/agents/agent-traces.ts";
+import { hostEnvironment } from "../io/agents/environment-file.ts";
 import { HelperPipe } from "../io/agents/helper-pipe.ts";
 import { ControlSockets } from "../io/control/control-sockets.ts";
 import { pollDrbdState } from "../io/drbd/drbd-tools.ts";
@@ -306,6 +307,8 @@ function logDamage({ damage }: Preparation, log: Logger): void {
   for (const each of damage) {
     log.warn({ event: "state-damaged", code: each.code }, describeDiagnostic(each));
   }
+  for (const warning of hostEnvironment().warnings)
+    log.warn({ event: "environment-file" }, warning);
 }
 
 function makeWatchdog(options: DaemonOptions, driver: Driver): WatchdogDevice {

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { checkForeignParams } from "../../config/checks/agent-param-checks.ts";
 import { SourceText } from "../../config/yaml/source-text.ts";
 import { parseDuration } from "../../core/written-duration.ts";
+import { hostEnvironment } from "../../io/agents/environment-file.ts";
 import { AgentExecutor } from "../../io/executor/agent-executor.ts";
 import { ocfEnvironment } from "../../lrm/ocf-environment.ts";
 import { agentExitReason } from "../../lrm/ocf-outcome.ts";
@@ -88,6 +89,7 @@ async function tryOut(
   context: CliContext,
   { id, agent, params, meta: defined, node = hostname() }: Tested,
 ): Promise<ExitCode> {
+  for (const warning of hostEnvironment().warnings) context.err(`warning: ${warning}\n`);
   const given = formatAgentName(agent);
   const { metaData } = await describeAgent(agent);
   const timeouts = new Map(

@@ -5,6 +5,7 @@ import { gzipSync } from "node:zlib";
 import { definitionSecrets } from "../../config/yaml/definition-secrets.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import { VERSION_WITH_COMMIT } from "../../core/version.ts";
+import { hostEnvironment } from "../../io/agents/environment-file.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { type ArchivedFile, tarArchive } from "../../io/storage/tar-archive.ts";
 import { SecretValues } from "../../model/definition/secret-values.ts";
@@ -114,7 +115,7 @@ async function explainTroubled(
 function filesOf(answers: Answers, now: WallTime, since: Millis): ArchivedFile[] {
   const { definition, status, timeline = [], explained = [], logs, problems } = answers;
   const { masked, values } = definitionSecrets(definition ?? "");
-  const secrets = new SecretValues(values);
+  const secrets = new SecretValues([...values, ...hostEnvironment().secrets]);
   const paint = createPaint(false);
   const files: ArchivedFile[] = [
     { path: "versions.txt", text: versions(status) },

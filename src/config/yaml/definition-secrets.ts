@@ -1,6 +1,7 @@
 import { isAlias, isMap, isNode, isScalar, isSeq, type Node, type Scalar } from "yaml";
 import { editDistance } from "../../core/suggestion.ts";
 import {
+  isOrdinaryWord,
   maskLine,
   mayHaveSecrets,
   searchedValues,
@@ -15,9 +16,6 @@ export interface DefinitionSecrets {
   /** The values that can be hidden in any message without garbling its words or names. */
   readonly distinctive: readonly string[];
 }
-
-/** An ordinary word or number, a code of the status, or the name of a shell variable. */
-const ORDINARY = /^(?:[A-Za-z][a-z]{0,10}|\d{1,6}|\$.*)$/;
 
 /** A key that has swallowed its value: `{ password:abc }`. */
 const JOINED = /^([\w.-]+)[\s:=]+(\S.*)$/s;
@@ -58,7 +56,7 @@ function search(text: string): DefinitionSecrets {
   const { values } = finder;
   const publicWords = [...finder.publicWords].join("\n");
   const distinctive = searchedValues(values).filter(
-    (value) => !ORDINARY.test(value) && !publicWords.includes(value),
+    (value) => !isOrdinaryWord(value) && !publicWords.includes(value),
   );
   const masked = hideAll(finder.characters.join(""), distinctive).replace(unparsed, (line) =>
     maskLine(/\burl:/.test(line) ? hideAll(line, secretsIn("", line, true)) : line),

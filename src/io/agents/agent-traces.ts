@@ -16,6 +16,7 @@ import { describeExitCode, isActiveCode } from "../../model/agents/exit-code.ts"
 import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
 import { traceFolder } from "../../model/cluster/agent-trace.ts";
 import { isSecretName, maskSecrets } from "../../model/definition/secret-mask.ts";
+import { maskHostSecrets } from "./environment-file.ts";
 
 /** The number of traces kept per resource and action, counted separately for successes and failures. */
 const KEPT = 20;
@@ -95,7 +96,7 @@ export class AgentTraces {
     const stamp = more.startedAt.toISOString().replaceAll(":", "-");
     try {
       mkdirSync(directory, { recursive: true, mode: 0o700 });
-      const text = maskSecrets(textOf(command, outcome, more), command.params);
+      const text = maskSecrets(maskHostSecrets(textOf(command, outcome, more)), command.params);
       writeFileSync(join(directory, `${stamp}_${kind}`), text, { mode: 0o600 });
       const same = readdirSync(directory).filter((name) => name.endsWith(`_${kind}`));
       for (const old of same.sort().slice(0, -KEPT)) rmSync(join(directory, old), { force: true });
@@ -148,7 +149,7 @@ function withReason(outcome: AgentOutcome, steps: string, { params }: AgentComma
   const reasons = steps.split("\n").filter((line) => line.startsWith(EXIT_REASON));
   if (reasons.length === 0 || outcome.stderr.includes(EXIT_REASON)) return outcome;
   const stderr = [outcome.stderr, ...reasons].filter((each) => each !== "").join("\n");
-  return { ...outcome, stderr: maskSecrets(stderr, params) };
+  return { ...outcome, stderr: maskSecrets(maskHostSecrets(stderr), params) };
 }
 
 /**

@@ -1,6 +1,6 @@
-import { STANDARD_PATH } from "../process/start-process.ts";
 import type { AgentLookup } from "./agent-lookup.ts";
 import { AGENT_FILE_VARIABLE } from "./agent-orphans.ts";
+import { hostEnvironment } from "./environment-file.ts";
 
 const INHERITED = {
   HOME: process.env["HOME"] ?? "/root",
@@ -13,6 +13,15 @@ export function processEnvironment(
   { file, env }: Extract<AgentLookup, { found: true }>,
   helperDir: string | undefined,
 ): Record<string, string> {
-  const PATH = helperDir === undefined ? STANDARD_PATH : `${helperDir}:${STANDARD_PATH}`;
-  return { PATH, LANG: "C.UTF-8", ...INHERITED, ...variables, ...env, [AGENT_FILE_VARIABLE]: file };
+  const host = hostEnvironment().variables;
+  const PATH = helperDir === undefined ? host.PATH : `${helperDir}:${host.PATH}`;
+  return {
+    LANG: "C.UTF-8",
+    ...INHERITED,
+    ...host,
+    PATH,
+    ...variables,
+    ...env,
+    [AGENT_FILE_VARIABLE]: file,
+  };
 }

@@ -3,6 +3,7 @@ import type { AgentMetaData } from "../../model/agents/agent-meta-data.ts";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import type { AgentPaths } from "../agents/agent-lookup.ts";
+import { hostEnvironment } from "../agents/environment-file.ts";
 import { runTool } from "../process/run-tool.ts";
 import { findAgent, readMetaData } from "./agent-catalog.ts";
 
@@ -10,7 +11,6 @@ const AT_ONCE = 4;
 /** The time limit for all agents together, because validating a file waits for them. */
 const PATIENCE_MS = 10_000;
 const META_DATA_MAX = 512 * 1024;
-const PROGRAM_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
 /**
  * Reads the meta-data of installed agents, keyed by their names in a definition. Runs each agent
@@ -53,10 +53,10 @@ async function ocfText(agent: AgentName, paths: Partial<AgentPaths>): Promise<st
 /** Fence agents read their action from standard input. */
 async function fenceText(
   { type }: AgentName,
-  { path = PROGRAM_PATH }: { readonly path?: string },
+  { path = hostEnvironment().variables.PATH }: { readonly path?: string },
 ): Promise<string | undefined> {
   const { ok, stdout } = await runTool([type], {
-    env: { PATH: path, LANG: "C.UTF-8" },
+    env: { ...hostEnvironment().variables, PATH: path, LANG: "C.UTF-8" },
     stdin: { text: "action=metadata\n" },
     timeoutMs: PATIENCE_MS,
     killSignal: "SIGKILL",

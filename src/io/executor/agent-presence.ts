@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import { AGENT_PATHS, type AgentPaths } from "../agents/agent-lookup.ts";
+import { hostEnvironment } from "../agents/environment-file.ts";
 import { findAgent, listAgents } from "./agent-catalog.ts";
 
 /** Where systemd finds units (systemd.unit(5), "Unit File Load Path"). */
 const UNIT_DIRS = ["etc", "run", "usr/local/lib", "usr/lib", "lib"].map(
   (each) => `${each}/systemd/system`,
 );
-const PROGRAM_DIRS = ["usr/sbin", "usr/bin", "sbin", "bin"];
 
 /** Whether the agent is installed, as far as can be determined without running anything. */
 export function isInstalled(
@@ -20,8 +20,9 @@ export function isInstalled(
   const isIn = (dirs: readonly string[], name: string) =>
     dirs.some((dir) => existsSync(join(root, dir, name)));
   if (agent.class === "stonith") {
-    if (agent.type === "fence_legacy") return isIn(PROGRAM_DIRS, "stonith");
-    return !agent.type.startsWith("fence_") || isIn(PROGRAM_DIRS, agent.type);
+    const path = hostEnvironment().variables.PATH.split(":");
+    if (agent.type === "fence_legacy") return isIn(path, "stonith");
+    return !agent.type.startsWith("fence_") || isIn(path, agent.type);
   }
   if (agent.class !== "systemd" && agent.class !== "service") {
     return typeof findAgent(agent, given) === "string";

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
+import { maskHostSecrets } from "../agents/environment-file.ts";
 import { killStartingGroup } from "../process/process-group.ts";
 import { OutputTail } from "../process/process-output.ts";
 import { type ProcessResult, ProcessRun } from "../process/process-run.ts";
@@ -103,8 +104,8 @@ export class AgentRun {
     return {
       rc: undefined,
       ...this.#classify(result),
-      stdout: maskSecrets(this.#stdout.text(), params),
-      stderr: maskSecrets(this.#stderr.text(), params),
+      stdout: maskSecrets(maskHostSecrets(this.#stdout.text()), params),
+      stderr: maskSecrets(maskHostSecrets(this.#stderr.text()), params),
       durationMs: performance.now() - this.#startedAt,
     };
   }

@@ -7,6 +7,7 @@ import {
   plugArgument,
 } from "../../model/definition/plug-parameters.ts";
 import { passingProblem } from "../../model/definition/plug-problems.ts";
+import { hostEnvironment } from "../agents/environment-file.ts";
 import type { AgentKnowledge } from "./agent-metadata.ts";
 
 /* What pacemaker-fenced gives a fence agent (Pacemaker 2.1, lib/fencing/st_actions.c). */
@@ -18,11 +19,11 @@ const WITHHELD = /^(action$|provides$|stonith-timeout$|pcmk_|CRM_meta|crm_featur
 const PRIVATE = /^(NOTIFY_SOCKET|WATCHDOG_(PID|USEC)|LISTEN_(PID|FDS|FDNAMES)|JOURNAL_STREAM)$/;
 
 /**
- * Agents inherit the daemon's environment, which may name a proxy or cloud credentials; only PATH
+ * Agents inherit the daemon's environment, where the environment file does not override it; PATH
  * is the runner's. `PCMK_service` makes their library drop its own timeouts of a few seconds.
  */
 export function agentEnvironment(): Record<string, string> {
-  const inherited = Object.entries(process.env).filter(
+  const inherited = Object.entries({ ...process.env, ...hostEnvironment().variables }).filter(
     ([name]) => name !== "PATH" && !PRIVATE.test(name),
   );
   return { ...Object.fromEntries(inherited), PCMK_service: "pacemaker-fenced" };

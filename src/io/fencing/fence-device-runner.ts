@@ -1,10 +1,10 @@
 import { errorText } from "../../core/error-text.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
+import { hostEnvironment, maskHostSecrets } from "../agents/environment-file.ts";
 import { OutputTail } from "../process/process-output.ts";
 import type { ProcessResult } from "../process/process-run.ts";
 import { runProgram } from "../process/run-program.ts";
-import { STANDARD_PATH } from "../process/start-process.ts";
 import { agentEnvironment } from "./agent-input.ts";
 import { type AgentKnowledge, readMetadata } from "./agent-metadata.ts";
 import { buildCall, CallProblem, type FenceCall, UnknownAction } from "./fence-calls.ts";
@@ -40,7 +40,7 @@ export class FenceDeviceRunner {
   readonly #missing = new Set<string>();
 
   constructor(options: FenceDeviceRunnerOptions = {}) {
-    this.#path = options.path ?? STANDARD_PATH;
+    this.#path = options.path ?? hostEnvironment().variables.PATH;
     this.#onFacts = options.onFacts;
   }
 
@@ -96,8 +96,9 @@ export class FenceDeviceRunner {
     }
     if (startError !== undefined) return { ok: false, detail: `${call.file} could not be started` };
     if (code === null) return { ok: false, detail: `it was killed by ${signal}` };
-    const outcome = call.read({ code, stdout, stderr });
-    return { ...outcome, detail: maskSecrets(outcome.detail, command.params) };
+    // A message may be cut within a secret. Standard output stays as it is, because it names plugs.
+    const outcome = call.read({ code, stdout, stderr: maskHostSecrets(stderr) });
+    return { ...outcome, detail: maskSecrets(maskHostSecrets(outcome.detail), command.params) };
   }
 
   async #call(
@@ -108,7 +109,13 @@ export class FenceDeviceRunner {
     const stdout = new OutputTail(OUTPUT_MAX);
     const stderr = new OutputTail(OUTPUT_MAX);
     const result = await runProgram([call.file, ...call.args], {
-      env: { PATH: this.#path, LANG: "C.UTF-8", HOME: process.env["HOME"] ?? "/root", ...call.env },
+      env: {
+        ...hostEnvironment().variables,
+        PATH: this.#path,
+        LANG: "C.UTF-8",
+        HOME: process.env["HOME"] ?? "/root",
+        ...call.env,
+      },
       cwd: "/",
       detached: true,
       stdin: call.stdin === undefined ? "ignore" : { text: call.stdin },

@@ -116,6 +116,14 @@ export function searchedValues(secrets: readonly string[]): string[] {
   return longestFirst(lines.filter((line) => line.length >= SECRET_LENGTH_MIN));
 }
 
+/** An ordinary word or number, a code of the status, or the name of a shell variable. */
+const ORDINARY = /^(?:[A-Za-z][a-z]{0,10}|\d{1,6}|\$.*)$/;
+
+/** Whether masking this secret everywhere would garble other text. */
+export function isOrdinaryWord(secret: string): boolean {
+  return ORDINARY.test(secret);
+}
+
 /** One secret may be a part of another. */
 function longestFirst(values: readonly string[]): string[] {
   return [...new Set(values)].sort((a, b) => b.length - a.length);

@@ -94,6 +94,9 @@ const FILES = `.TP
 .I /etc/paceline/cluster.yaml
 the definition of the cluster
 .TP
+.I /etc/paceline/environment
+environment variables for resource agents and fence agents
+.TP
 .I /etc/paceline/key
 the secret that all nodes share
 .TP

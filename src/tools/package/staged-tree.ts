@@ -60,7 +60,7 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
     ...[...NODE_UNITS, "paceline-arbiter.service"].map(unit),
     text(
       defaults,
-      '# Options of pacelined; see pacelined(8).\n#PACELINE_OPTIONS="--log-level debug"\n',
+      '# Options of pacelined; see pacelined(8).\n#PACELINE_OPTIONS="--log-level debug"\n# Variables for agents, such as a proxy, belong in /etc/paceline/environment.\n',
     ),
     ...treeSteps(join(source, "etc/ansible"), `${DOCS}/examples/ansible`),
     ...treeSteps(join(source, "etc"), DOCS)
