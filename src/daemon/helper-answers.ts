@@ -1,7 +1,9 @@
 import type { Millis } from "../core/units.ts";
 import type { HelperContext } from "../crm-compat/helper-context.ts";
 import { runHelper } from "../crm-compat/run-helper.ts";
+import { maskHostSecrets } from "../io/agents/environment-file.ts";
 import type { HelperAnswer, HelperCall } from "../io/agents/helper-pipe.ts";
+import { reportAttribute } from "../model/agents/agent-report.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 
 /** The same timeout that a helper command has as a separate process. */
@@ -12,7 +14,7 @@ export function helperAnswers(
   node: string,
   handle: (request: ControlRequest) => Promise<ControlReply>,
 ): (call: HelperCall) => Promise<HelperAnswer> {
-  const ask = requester(handle);
+  const ask = requester((request) => handle(withMaskedMessage(request)));
   return async ({ command, resource, args }) => {
     const output = { stdout: "", stderr: "" };
     const context: HelperContext = {
@@ -31,6 +33,15 @@ export function helperAnswers(
     };
     return { code: await runHelper(context, args), ...output };
   };
+}
+
+/** An agent's warnings and problems go to other nodes, which do not know the secrets of this host. */
+function withMaskedMessage(request: ControlRequest): ControlRequest {
+  if (request.method !== "attribute" || request.value === undefined) return request;
+  const isMessage = (["warning", "problem"] as const).some((kind) =>
+    request.name.startsWith(reportAttribute(kind, "")),
+  );
+  return isMessage ? { ...request, value: maskHostSecrets(request.value) } : request;
 }
 
 /** Makes requests from within the daemon. Like a client's, they reject on an error or a timeout. */

@@ -2,6 +2,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { helperAnswers } from "../../src/daemon/helper-answers.ts";
+import { OutputMask } from "../../src/daemon/output-mask.ts";
 import { hostEnvironment, parseEnvironment } from "../../src/io/agents/environment-file.ts";
 import { isInstalled } from "../../src/io/executor/agent-presence.ts";
 import { FenceDeviceRunner } from "../../src/io/fencing/fence-device-runner.ts";
@@ -102,4 +104,13 @@ test("`agent test` uses the file, and reports its ignored lines", () => {
   const { stderr } = spawnSync(process.execPath, [join(ROOT, "dist/cli/main.js"), ...args]);
   expect(String(stderr)).toContain("environment:2 is ignored: OCF_ROOT is reserved");
   expect(readFileSync(join(lab.dir, "called"), "utf8")).toBe("0.01\n");
+});
+
+test("the daemon masks its output, and an agent's warning before other nodes get it", async () => {
+  write("SITE_TOKEN=k9zz-1");
+  expect(new OutputMask("cluster: c").data(["bad k9zz-1"])).toEqual(["bad ******"]);
+  const handle = vi.fn().mockResolvedValue({ ok: true, result: {} });
+  const args = ["-n", "paceline-warning-web", "-U", "bad k9zz-1"];
+  await helperAnswers("node1", handle)({ command: "attrd_updater", resource: "web", args });
+  expect(handle).toHaveBeenCalledWith(expect.objectContaining({ value: "bad ******" }));
 });

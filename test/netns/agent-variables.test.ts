@@ -27,7 +27,8 @@ test.skipIf(lacks(NAMESPACES))(
   "the daemon and the guardian pass on the environment file, and reports hide its password",
   { timeout: 240_000 },
   async () => {
-    const { lab, node1 } = exampleLab(DEFINITION, { agents: { proxied: AGENT } });
+    const { lab, node1 } = exampleLab(DEFINITION, { withAgents: true });
+    writeFileSync(join(lab.agentDir, "proxied"), AGENT, { mode: 0o755 });
     const [file, calls, bundle] = [
       `${lab.directory}/env`,
       `${lab.directory}/calls`,
