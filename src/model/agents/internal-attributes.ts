@@ -12,7 +12,7 @@ const PREFIXES = [
   ...[addressConflictName, interfaceFaultName, strayAddressName, checkFaultName].map((of) =>
     of(""),
   ),
-  ...["fail-count-", "last-failure-", "paceline-choice-", "paceline-chosen-"],
+  ...["fail-count-", "last-failure-", "paceline-choice-", "paceline-chosen-", "paceline-unready-"],
 ];
 
 /** Whether a node attribute is paceline's own bookkeeping, and not meant for rules. */
