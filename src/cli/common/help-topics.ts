@@ -30,6 +30,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "definition",
     "reference",
     "addresses",
+    "load-balancers",
     "changes",
     "reverting",
     "reconfiguring",
