@@ -51,6 +51,8 @@ test.each([
     /^# - drbd-fence.* until you remove it.*id: drbd-fence/ms,
   ],
   ["primitive d stonith:fence_scsi params devices=/dev/sda", /^# - d gets new SCSI keys/m],
+  ["primitive d VirtualDomain params config=/a.xml", /^# - d .*crm_resource -z/m],
+  ["primitive d Xen params xmfile=/a", /^# - d .*crm_resource -z/m],
   // No override has the effect of these, so they stay in the definition.
   ["node a\nlocation cli-prefer-fs fs 50: a", /id: cli-prefer-fs, .*score: 50/],
   ["node a\nlocation cli-ban-fs fs rule -inf: #uname ne a", /id: cli-ban-fs, .*#uname ne a/],

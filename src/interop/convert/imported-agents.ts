@@ -13,8 +13,13 @@ const INSTEAD: Readonly<Record<string, string>> = {
 const UNTESTED =
   "is not tested with paceline, which provides only part of Pacemaker's tools (paceline help agents); test a takeover before production use";
 
+const FIXED_UTILIZATION =
+  "cannot change its utilization with crm_resource -z: maintain it in the definition, and set the parameters autoset_utilization_* and unset_utilization_* to false";
+
 /** Agents that run, but of which some part needs Pacemaker. */
 const CAVEATS: ReadonlyMap<string, string> = new Map([
+  ["VirtualDomain", FIXED_UTILIZATION],
+  ["Xen", FIXED_UTILIZATION],
   ["SAPHana", UNTESTED],
   ["SAPHanaController", UNTESTED],
   [
