@@ -62,5 +62,5 @@ test("a failover cuts the former owner off from the disk", async () => {
 test("after a reboot of each node, only paceline runs, with the same keys", async () => {
   await survive(pair, PLANNED_WORK.reboot, pair.active);
   expect(await keys()).toEqual(formerKeys);
-  expect(await pair.onBoth("pgrep -l 'pacemaker|corosync' || true")).toEqual(["", ""]);
+  expect(await pair.onBoth("pidof pacemakerd corosync || true")).toEqual(["", ""]);
 });
