@@ -15,7 +15,6 @@ const INTRODUCTION = `# Settings
 
 [Changing settings](reconfiguring.md) explains the columns "rules" and "changes". For the other keys of resources, and those of fence
 devices and other named entries, see \`paceline help reference\`.
-
 A count is an integer of 0 or more, and a threshold is a count or INFINITY. A score is an integer, INFINITY or -INFINITY.
 A duration has a unit, as in 100ms or 5min, or is a number of seconds.`;
 

@@ -49,7 +49,7 @@ test.each([
   ["backup", "Restore the whole cluster"],
   ["editing", "Edit with commands"],
   ["fence-devices", "Replacing SBD"],
-  ["releases", "From 0.2 to 0.3"],
+  ["releases", "From 0.3 to 0.4"],
   ["replication", "Switch over or restart"],
 ])("the former page name %s shows the section %s", async (name, heading) => {
   const { code, out } = await help(name);

@@ -57,6 +57,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "automation",
     "drills",
     "upgrades",
+    "older-upgrades",
     "troubleshooting",
     "blocked",
     "recovery",
