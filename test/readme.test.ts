@@ -32,13 +32,14 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
   if (commands.length > 0)
     test("every command and option exists", () => {
       for (const line of commands) {
-        const [, ...words] = line.split(/\s+/);
+        const [, ...words] = line.replace(/^paceline -f \S+/, "paceline").split(/\s+/);
         const groups =
-          "node site resource server config agent alert fence import constraint property cluster".split(
+          "node site resource server config agent alert fence import constraint property cluster stonith".split(
             " ",
           );
         const isGroup = groups.includes(words[0]!);
-        const verbs = words.slice(0, isGroup ? 2 : 1);
+        const isNested = /^(resource (group|op)|stonith level) /.test(words.join(" "));
+        const verbs = words.slice(0, 1 + Number(isGroup) + Number(isNested));
         const program = join(ROOT, "dist/cli/main.js");
         const help = execFileSync(process.execPath, [program, ...verbs, "--help"], {
           encoding: "utf8",

@@ -5,6 +5,7 @@ import type { CommandPurpose } from "./common/cli-context.ts";
 const PRINTING: ReadonlySet<string> = new Set([
   ...["status", "explain", "history", "report", "simulate", "wait", "help", "list", "info"],
   ...["check", "show", "diff", "plan", "schema", "config", "completion", "complete-names"],
+  ...["ref", "verify", "describe", "providers", "standards"],
 ]);
 
 /** A command that is not known to only print counts as a change, and so always runs to its end. */

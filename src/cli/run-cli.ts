@@ -7,6 +7,7 @@ import { type ShownError, shownError } from "./common/cli-error.ts";
 import { EXIT } from "./common/cli-exit-codes.ts";
 import type { GlobalOptions } from "./common/command-maker.ts";
 import { withWholeWaits } from "./common/program-options.ts";
+import { ownCommandLine } from "./foreign/own-command-line.ts";
 import { buildProgram } from "./program.ts";
 
 /** Runs one command line; resolves with the exit code and never rejects. */
@@ -25,13 +26,17 @@ export async function runCli(args: readonly string[], host: CliProcess): Promise
   });
   program.hook("preAction", (_program, command) => host.begin?.(purposeOf(command)));
   try {
-    await program.parseAsync(withWholeWaits(args), { from: "user" });
+    await program.parseAsync(ownCommandLine(program, withWholeWaits(args)), { from: "user" });
     return exit;
   } catch (error) {
     // Commander has already printed its message.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage;
     const shown = shownError(error);
-    printError(used ?? makeContext(host, {}), shown);
+    printError(
+      used ??
+        makeContext(host, { json: args.includes("--json"), color: !args.includes("--no-color") }),
+      shown,
+    );
     return shown.exit;
   }
 }

@@ -50,18 +50,15 @@ describe("exit codes", () => {
     expect(JSON.parse(json.out)).toEqual({ error: { code, message: "it is so", hint: "do that" } });
   });
 
-  test.each([
-    "nonsense",
-    "node nonsense",
-    "node standby --nonsense",
-    "node standby a b",
-    "resource",
-  ])("wrong usage is 2: paceline %s", async (line) => {
-    const { exit, out, err } = await run(line);
-    expect(exit).toBe(2);
-    expect(out).toBe("");
-    expect(err).not.toBe("");
-  });
+  test.each(["nonsense", "node nonsense", "node standby --nonsense", "node standby a b", "node"])(
+    "wrong usage is 2: paceline %s",
+    async (line) => {
+      const { exit, out, err } = await run(line);
+      expect(exit).toBe(2);
+      expect(out).toBe("");
+      expect(err).not.toBe("");
+    },
+  );
 
   test("a wrong word is answered with the right one", async () => {
     expect((await run("statsu")).err).toContain("Did you mean status?");

@@ -332,7 +332,7 @@ describe("completion for bash", () => {
   }
 
   test.skipIf(lacks("bash")).each([
-    ["paceline st", ["status"]],
+    ["paceline st", ["status", "stonith"]],
     ["paceline node st", ["standby"]],
     ["paceline node standby no", ["node1", "node2"]],
     ["paceline node standby node1 --rea", ["--reason"]],

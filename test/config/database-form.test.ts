@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
 import { DefinitionDraft } from "../../src/cli/edit/definition-draft.ts";
 import { removeNode } from "../../src/cli/edit/node-edits.ts";
+import { interpret } from "../../src/cli/edit/pcs-edit.ts";
 import { renameEntry } from "../../src/cli/edit/rename-command.ts";
-import { deleteResources } from "../../src/cli/edit/resource-deletion.ts";
-import { updateResource } from "../../src/cli/edit/resource-edits.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { diffWithRenames } from "../../src/config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../src/config/write/expanded-definition.ts";
@@ -148,11 +147,15 @@ test.each([
   expect(renamed).toBe(text.replace(/\bdb\b/g, "shop"));
   const [old, next] = [text, renamed].map((each) => loadDefinition(each).definition!);
   expect(diffWithRenames(old, next!).filter((line) => !/ is renamed to /.test(line))).toEqual([]);
-  expect(edited(text, (draft) => deleteResources(draft, ["db"]))).not.toContain("db");
+  expect(
+    edited(text, (draft) => interpret(draft, ["resource", "delete", "db"], {}, expect.fail)),
+  ).not.toContain("db");
 });
 
 test("`resource update` writes into the short form of Redis", () => {
-  const text = edited(file(REDIS), (draft) => updateResource(draft, ["db", "user=cache"]));
+  const text = edited(file(REDIS), (draft) =>
+    interpret(draft, ["resource", "update", "db", "user=cache"], {}, expect.fail),
+  );
   expect(text).toContain("redis: { address: 10.0.0.100/24, user: cache }");
 });
 

@@ -7,9 +7,9 @@ import { readCrmConfigure } from "../../src/interop/crm/crm-configure.ts";
 import { readHaCf } from "../../src/interop/heartbeat/ha-cf.ts";
 import { readHaresources } from "../../src/interop/heartbeat/haresources.ts";
 import { ImportRefusal } from "../../src/interop/import-refusal.ts";
-import { readPcsCommands } from "../../src/interop/pcs/pcs-commands.ts";
 import { readPcsConfig } from "../../src/interop/pcs/pcs-config.ts";
 import { readPcsJson } from "../../src/interop/pcs/pcs-json.ts";
+import { readPcsCommands } from "../../src/interop/pcs/script/pcs-commands.ts";
 import { processorMs } from "../support/processor-time.ts";
 import { COROSYNC, CRM, PCS, PCS_FORMER, PCS_JSON, PCS_SCRIPT } from "./foreign-texts.ts";
 

@@ -134,3 +134,11 @@ test("the HANA agents are reported as untested", async () => {
   const { text } = await convert("pcs resource create db SAPHanaController promotable");
   expect(text).toContain("SAPHanaController is not tested with paceline");
 });
+
+test("fencing levels may come in any order, and with gaps", async () => {
+  const { fencing } = await convert(`pcs stonith create a fence_apc ip=a pcmk_host_list=node1,node2
+pcs stonith create b fence_apc ip=b pcmk_host_list=node1,node2
+pcs stonith level add 5 node1 a
+pcs stonith level add 2 node1 b`);
+  expect(fencing.topology).toEqual({ node1: [["b"], ["a"]] });
+});

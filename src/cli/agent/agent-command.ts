@@ -31,7 +31,7 @@ export async function listAgents(
   return EXIT.failed;
 }
 
-async function agentsOf(filter: string): Promise<string[]> {
+export async function agentsOf(filter: string): Promise<string[]> {
   const [agentClass] = filter.split(":");
   if (agentClass === "ocf") return listOcfAgents().map(formatAgentName);
   if (agentClass === "systemd") return await systemdUnits();

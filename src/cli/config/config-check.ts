@@ -22,7 +22,17 @@ export async function checkConfig(
   file: string | undefined,
   options: { readonly strict?: boolean },
 ): Promise<ExitCode> {
-  const checked = await checkWithAgents(await readDefinition(file));
+  return await checkSource(context, await readDefinition(file), file, options);
+}
+
+/** `file` is the name to use in suggested commands. */
+export async function checkSource(
+  context: CliContext,
+  read: CheckedSource,
+  file: string | undefined,
+  options: { readonly strict?: boolean },
+): Promise<ExitCode> {
+  const checked = await checkWithAgents(read);
   const found = checkFailovers(checkWithBoot(checked), context.now());
   const {
     nodeLosses,

@@ -4,18 +4,20 @@ import { CliError, shownError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { checkBytes, definitionToEdit } from "../common/definition-source.ts";
 import { type ApplyOptions, type ApplySteps, applySource } from "../config/config-command.ts";
+import { type BatchOptions, openBatch } from "./batch-file.ts";
 import { DefinitionDraft } from "./definition-draft.ts";
 
 /** Long enough for a slow database to stop or start. */
 export const STOP_WAIT_MS = 600_000;
 
-/** The definition in force and its version, for commands that only read it. */
-export async function openDraft(context: CliContext): Promise<[DefinitionDraft, number]> {
+/** The definition in force or the file of `-f`, for commands that only read it. */
+export async function openDraft(
+  context: CliContext,
+  { f }: BatchOptions,
+): Promise<DefinitionDraft> {
+  if (f !== undefined) return await openBatch(context, f);
   const shown = await withClient(context, (client) => client.request({ method: "config-show" }));
-  return [
-    new DefinitionDraft(shown.readOnly ? withPlaceholders(shown.text) : shown.text),
-    shown.version,
-  ];
+  return new DefinitionDraft(shown.readOnly ? withPlaceholders(shown.text) : shown.text);
 }
 
 /**

@@ -1,5 +1,7 @@
+import { hostname } from "node:os";
+import { setPairs } from "../../config/edit/plain-edits.ts";
 import { isUnreachable } from "../../model/text/status-words.ts";
-import { type CliContext, confirm, printJson } from "../common/cli-context.ts";
+import { type CliContext, confirm, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
@@ -7,7 +9,6 @@ import type { Verify } from "../common/override-change.ts";
 import type { ApplyOptions } from "../config/config-command.ts";
 import { hasSystemd, systemctl } from "../setup/service-manager.ts";
 import { editDefinition, STOP_WAIT_MS } from "./apply-draft.ts";
-import { setPairs } from "./definition-draft.ts";
 
 export interface ClusterOptions extends ApplyOptions {
   readonly all?: boolean;
@@ -17,8 +18,11 @@ export interface ClusterOptions extends ApplyOptions {
 export async function clusterCommand(
   context: CliContext,
   verb: "stop" | "start",
+  node: string | undefined,
   options: ClusterOptions,
 ): Promise<ExitCode> {
+  if (node !== undefined && options.all === true) throw usageError("give either a node or --all");
+  if (node !== undefined) await requireLocal(context, verb, node);
   if (options.all !== true) return await controlService(context, verb, options);
   const isStop = verb === "stop";
   return await editDefinition(
@@ -33,6 +37,18 @@ export async function clusterCommand(
       };
     },
   );
+}
+
+/** There is no counterpart of pcsd, which controls the services of other hosts. */
+async function requireLocal(context: CliContext, verb: string, node: string): Promise<void> {
+  const names = await withClient(context, (client) => client.request({ method: "status" })).then(
+    (report) => [report.node],
+    () => [hostname(), hostname().split(".")[0]],
+  );
+  if (names.includes(node)) return;
+  const other =
+    verb === "stop" ? `; to move its resources from here: paceline node standby ${node}` : "";
+  throw usageError(`${node} is not this node`, `on ${node}: paceline cluster ${verb}${other}`);
 }
 
 const verifyAllStopped: Verify = ({ resources, nodes }) => {

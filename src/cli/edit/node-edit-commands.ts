@@ -4,16 +4,15 @@ import { isInternalAttribute } from "../../model/agents/internal-attributes.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { plain } from "../../views/format/paint.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
+import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { knownNode } from "../common/report-names.ts";
 import type { ApplyOptions } from "../config/config-command.ts";
 import { asRoot } from "../setup/install-command.ts";
 import { ENABLE_SERVICE, joinStep, writeJoinFile } from "../setup/join-file.ts";
 import { editDefinition } from "./apply-draft.ts";
-import { addNode, removeNode, setNodeAttributes } from "./node-edits.ts";
-import { printPairs } from "./property-commands.ts";
-import { readPairs } from "./resource-words.ts";
+import { printPairs } from "./definition-listings.ts";
+import { addNode, removeNode } from "./node-edits.ts";
 
 export interface AddNodeOptions extends ApplyOptions {
   readonly witness?: boolean;
@@ -80,31 +79,8 @@ export async function removeNodeCommand(
   });
 }
 
-/** `paceline node attribute [NODE]`, followed by pcs's `NAME=VALUE…` or crmsh's `set`, `delete` or `show`. */
-export async function attributeCommand(
-  context: CliContext,
-  [node, ...args]: readonly string[],
-  options: ApplyOptions,
-): Promise<ExitCode> {
-  const [verb, name, value] = args;
-  if (node?.includes("="))
-    throw usageError("the node is missing", "write: paceline node attribute NODE NAME=VALUE");
-  if (node === undefined || verb === undefined || verb === "show")
-    return await showAttributes(context, node, args.slice(1));
-  let assignments = verb === "set" ? args.slice(1) : args;
-  if (verb === "delete") assignments = args.slice(1).map((each) => `${each.split("=")[0]}=`);
-  else if (verb === "set" && args.length === 3 && !name?.includes("="))
-    assignments = [`${name}=${value}`];
-  if (assignments.length === 0) throw usageError(`${verb} needs the name of an attribute`);
-  const pairs = readPairs(assignments);
-  const comment = `node attribute ${node} ${Object.keys(pairs).join(" ")}`;
-  return await editDefinition(context, options, comment, (draft) =>
-    setNodeAttributes(draft, node, pairs),
-  );
-}
-
 /** Shows the values that rules see, including those from agents and checks. Internal ones must be named. */
-async function showAttributes(
+export async function showAttributes(
   context: CliContext,
   node: string | undefined,
   names: readonly string[],

@@ -1,19 +1,19 @@
+import { notEditable } from "../../config/edit/edit-error.ts";
 import { isSame } from "../../config/edit/patch-definition.ts";
-import { engineOf, NODE_LISTS, paramName } from "../../config/resources/database-engines.ts";
-import { CLUSTER_OPTIONS } from "../../config/values/cluster-options.ts";
-import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-text.ts";
-import { didYouMean } from "../../core/suggestion.ts";
-import { nodesAt, siteOf, sitesOf } from "../../model/definition/node-sites.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
 import {
-  type DefinitionDraft,
   listOf,
   mapOf,
-  notEditable,
   removeConstraints,
   removeItems,
   setPairs,
-} from "./definition-draft.ts";
+} from "../../config/edit/plain-edits.ts";
+import { engineOf, NODE_LISTS, paramName } from "../../config/resources/database-engines.ts";
+import { CLUSTER_OPTIONS } from "../../config/values/cluster-options.ts";
+import { isPlainMap, type Plain, type PlainMap } from "../../config/write/flow-text.ts";
+import { longForm, nodesWith } from "../../interop/pcs/interpreter/option-edits.ts";
+import { nodesAt, siteOf, sitesOf } from "../../model/definition/node-sites.ts";
+import { CliError, usageError } from "../common/cli-error.ts";
+import type { DefinitionDraft } from "./definition-draft.ts";
 
 /** Adds a node, by default with its name as its address. The same node may be added again, for a new join file. */
 export function addNode(
@@ -122,30 +122,4 @@ function adjustExpectedVotes(values: PlainMap, change: number): void {
   const quorum = mapOf(values["quorum"]);
   const votes = quorum["expected-votes"];
   if (votes !== undefined) quorum["expected-votes"] = String(Number(votes) + change);
-}
-
-export function setNodeAttributes(
-  { values }: DefinitionDraft,
-  name: string,
-  pairs: PlainMap,
-): void {
-  const nodes = nodesWith(values, name);
-  const entry = longForm(nodes[name]!);
-  setPairs(entry, "attributes", pairs);
-  if (entry["attributes"] !== undefined) nodes[name] = entry;
-}
-
-function longForm(node: Plain): PlainMap {
-  return isPlainMap(node) ? node : { addresses: listOf(node) };
-}
-
-/** The section `nodes`, which must contain this node. */
-function nodesWith(values: PlainMap, name: string): PlainMap {
-  const nodes = mapOf(values["nodes"]);
-  if (nodes[name] !== undefined) return nodes;
-  throw new CliError(
-    "UNKNOWN_NODE",
-    `there is no node ${name}`,
-    didYouMean(name, Object.keys(nodes)),
-  );
 }

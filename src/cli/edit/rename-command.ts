@@ -1,7 +1,9 @@
+import { mapOf } from "../../config/edit/plain-edits.ts";
 import { renameInText } from "../../config/rename/rename-text.ts";
 import { resourceTraits } from "../../config/rename/resource-likeness.ts";
 import { engineOf, PART_SUFFIXES } from "../../config/resources/database-engines.ts";
 import { RESOURCE_ID } from "../../config/resources/resource-entry.ts";
+import { writtenResource } from "../../interop/pcs/interpreter/written-resources.ts";
 import { missingFeature } from "../../model/cluster/feature.ts";
 import type { Rename } from "../../model/definition/rename.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
@@ -10,8 +12,7 @@ import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { currentStatus } from "../common/override-change.ts";
 import type { ApplyOptions } from "../config/config-command.ts";
 import { editDefinition } from "./apply-draft.ts";
-import { type DefinitionDraft, mapOf } from "./definition-draft.ts";
-import { writtenResource } from "./resource-edits.ts";
+import type { DefinitionDraft } from "./definition-draft.ts";
 
 /** `paceline resource rename OLD NEW`. It edits only the text: the DC recognizes the rename, as for any edit. */
 export async function renameCommand(

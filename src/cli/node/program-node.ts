@@ -27,13 +27,15 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
     async (context, [name], options) => (await load()).standbyNode(context, name, options),
     MOVE,
   );
-  maker.add<OverrideOptions>(
-    node,
-    "online [node]",
-    "end standby",
-    async (context, [name], options) => (await load()).onlineNode(context, name, options),
-    [WAIT],
-  );
+  maker
+    .add<OverrideOptions>(
+      node,
+      "online [node]",
+      "end standby",
+      async (context, [name], options) => (await load()).onlineNode(context, name, options),
+      [WAIT],
+    )
+    .alias("unstandby");
   maker.add<OverrideOptions>(
     node,
     "drain [node]",
@@ -48,13 +50,15 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
     async (context, [name], options) => (await load()).maintainNode(context, name, options),
     OVERRIDE,
   );
-  maker.add<OverrideOptions>(
-    node,
-    "ready [node]",
-    "end maintenance",
-    async (context, [name], options) => (await load()).readyNode(context, name, options),
-    [WAIT],
-  );
+  maker
+    .add<OverrideOptions>(
+      node,
+      "ready [node]",
+      "end maintenance",
+      async (context, [name], options) => (await load()).readyNode(context, name, options),
+      [WAIT],
+    )
+    .alias("unmaintenance");
   addRepairCommands(node, maker);
 }
 

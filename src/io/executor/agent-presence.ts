@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatAgentName } from "../../model/agents/agent-name.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
@@ -32,6 +32,17 @@ export function isInstalled(
   const unit = /\.[a-z]+$/.test(agent.type) ? agent.type : `${agent.type}.service`;
   const names = [unit, unit.replace(/@.+(\.[a-z]+)$/, "@$1")];
   return names.some((name) => isIn(UNIT_DIRS, name)) || existsSync(join(initDir, agent.type));
+}
+
+/** The paths of the fence agents that are installed here, by name. */
+export function installedFenceAgents(): Map<string, string> {
+  const dirs = hostEnvironment()
+    .variables.PATH.split(":")
+    .filter((dir) => existsSync(dir));
+  const found = dirs
+    .toReversed()
+    .flatMap((dir) => readdirSync(dir).map((name) => [name, join(dir, name)] as const));
+  return new Map(found.filter(([name]) => /^fence_[\w-]+$/.test(name)));
 }
 
 /** The names of the OCF agents that are installed here. */

@@ -1,26 +1,20 @@
-import { RESOURCE_META } from "../../config/values/resource-options.ts";
-import type { Plain, PlainMap } from "../../config/write/flow-text.ts";
-import { attribute, children, type XmlElement } from "../../core/xml/xml-element.ts";
-import { readRule } from "../../interop/cib/cib-rules.ts";
-import { CibSource } from "../../interop/cib/cib-source.ts";
-import {
-  readColocation,
-  readLocation,
-  readOrder,
-  readTicket,
-} from "../../interop/crm/crm-constraints.ts";
-import { CrmCursor, CrmSyntaxError } from "../../interop/crm/crm-cursor.ts";
-import { PcsCommandError } from "../../interop/pcs/pcs-arguments.ts";
+import { EditError } from "../../../config/edit/edit-error.ts";
+import { RESOURCE_META } from "../../../config/values/resource-options.ts";
+import type { Plain, PlainMap } from "../../../config/write/flow-text.ts";
+import { attribute, children, type XmlElement } from "../../../core/xml/xml-element.ts";
+import { writeRule } from "../../../model/definition/rule-text.ts";
+import { readRule } from "../../cib/cib-rules.ts";
+import { CibSource } from "../../cib/cib-source.ts";
+import { readColocation, readLocation, readOrder, readTicket } from "../../crm/crm-constraints.ts";
+import { CrmCursor, CrmSyntaxError } from "../../crm/crm-cursor.ts";
+import { type PcsArguments, pairsOf, refuse } from "./pcs-arguments.ts";
 import {
   colocationCommand,
   locationCommand,
   orderCommand,
   setCommand,
   ticketCommand,
-} from "../../interop/pcs/pcs-constraint-commands.ts";
-import { writeRule } from "../../model/definition/rule-text.ts";
-import { usageError } from "../common/cli-error.ts";
-import { readPairs } from "./resource-words.ts";
+} from "./pcs-constraint-commands.ts";
 
 const SYNTAX = {
   location: { crm: readLocation, pcs: locationCommand, example: "web prefers node1=100" },
@@ -29,31 +23,40 @@ const SYNTAX = {
   ticket: { crm: readTicket, pcs: ticketCommand, example: "site-a web" },
 };
 
-type Kind = keyof typeof SYNTAX;
+export type ConstraintKind = keyof typeof SYNTAX;
 
-export const KINDS = Object.keys(SYNTAX) as readonly Kind[];
+export const KINDS = Object.keys(SYNTAX) as readonly ConstraintKind[];
+
+export interface ReadConstraint {
+  readonly entry: PlainMap;
+  /** The same constraint as a CIB has it. */
+  readonly element?: XmlElement;
+}
 
 /** Reads constraints in the syntax of pcs or crmsh, or as the keys of the definition: `first=db then=web`. */
-export function readConstraintWords(kind: Kind, given: readonly string[]): PlainMap[] {
+export function readConstraintWords(
+  kind: ConstraintKind,
+  { words: given, offset }: PcsArguments,
+): ReadConstraint[] {
   // `add` selects one of several forms only for a location.
   const args = given[0] === "add" && kind !== "location" ? given.slice(1) : given;
-  if (args.every((arg) => arg.includes("="))) return [readPairs(args)];
+  if (args.every((arg) => arg.includes("="))) return [{ entry: pairsOf(args) }];
   try {
-    return readElements(kind, args).map(entryOf);
+    return readElements(kind, args, offset).map((element) => ({
+      entry: entryOf(element),
+      element,
+    }));
   } catch (error) {
-    if (!(error instanceof CrmSyntaxError || error instanceof PcsCommandError)) throw error;
-    throw usageError(
-      error.message,
-      `for example: paceline constraint add ${kind} ${SYNTAX[kind].example}`,
-    );
+    if (!(error instanceof CrmSyntaxError || error instanceof EditError)) throw error;
+    refuse(error.message, `for example: paceline constraint add ${kind} ${SYNTAX[kind].example}`);
   }
 }
 
-function readElements(kind: Kind, args: readonly string[]): XmlElement[] {
-  const pcs = { words: args, options: new Map(), offset: 0 };
+function readElements(kind: ConstraintKind, args: readonly string[], offset: number): XmlElement[] {
+  const pcs = { words: args, options: new Map(), offset };
   if (args[0] === "set") return setCommand({ ...pcs, words: args.slice(1) }, kind);
   if (!args.some((arg) => arg.endsWith(":")) && args[2] !== "rule") return SYNTAX[kind].pcs(pcs);
-  const cursor = new CrmCursor(args.map((text) => ({ text, offset: 0 })));
+  const cursor = new CrmCursor(args.map((text) => ({ text, offset })));
   const element = SYNTAX[kind].crm(cursor);
   return cursor.isDone ? [element] : cursor.fail(`unexpected "${cursor.next}"`);
 }
@@ -108,6 +111,6 @@ function ruleOf(element: XmlElement): PlainMap {
   const source = new CibSource("");
   const rule = writeRule(readRule(source, element));
   const [problem] = source.diagnostics;
-  if (problem !== undefined) throw usageError(problem.message, problem.hint);
+  if (problem !== undefined) refuse(problem.message, problem.hint);
   return { rule, ...options };
 }

@@ -1,5 +1,5 @@
-import type { CibBuilder } from "../cib/cib-builder.ts";
-import { DEFINITIONS_MAX, ImportRefusal } from "../import-refusal.ts";
+import type { CibBuilder } from "../../cib/cib-builder.ts";
+import { DEFINITIONS_MAX, ImportRefusal } from "../../import-refusal.ts";
 
 /** A pcs command of a script or guide, split into words. Nothing is ever executed. */
 export interface ScriptCommand {

@@ -1,8 +1,7 @@
-/** A pcs command that cannot be converted. `readPcsCommands` catches and reports it. */
-export class PcsCommandError extends Error {}
+import { EditError } from "../../../config/edit/edit-error.ts";
 
-export function refuse(why: string): never {
-  throw new PcsCommandError(why);
+export function refuse(why: string, hint?: string): never {
+  throw new EditError("USAGE", why, hint);
 }
 
 /** The arguments of a command, after the words that name it. */
@@ -29,7 +28,7 @@ export function readArguments(all: readonly string[], offset: number): PcsArgume
     const word = all[i]!;
     const [, long, value, short] = /^--([\w-]+)(?:=(.*))?$|^-([a-z])$/s.exec(word) ?? [];
     const name = long ?? short;
-    if (name === "clone" || name === "master") words.push(name);
+    if (name === "clone" || name === "master" || name === "promotable") words.push(name);
     else if (name !== undefined) {
       const given = value ?? (VALUED.test(name) ? all[++i] : undefined);
       if (!WITHOUT_EFFECT.test(name)) options.set(name, given ?? "");
@@ -45,8 +44,14 @@ export function isPair(word: string): boolean {
 /** Reads `NAME=VALUE` words. A stray word is not quoted, because it may be part of a password. */
 export function pairsOf(words: readonly string[]): Values {
   const pairs = words.map((word, i) => {
-    const place = i === 0 ? `in place of ${word}` : `after ${words[i - 1]!.split("=")[0]}`;
-    if (!isPair(word)) refuse(`expected NAME=VALUE ${place}`);
+    if (!/^(?!__proto__=|<<=)[^=\s]+=/.test(word)) {
+      const place =
+        i === 0 ? `in place of "${word}"` : `after the value of ${words[i - 1]!.split("=")[0]}`;
+      refuse(
+        `expected NAME=VALUE ${place}`,
+        "put no spaces around =, and quote a value that contains spaces",
+      );
+    }
     return [word.slice(0, word.indexOf("=")), word.slice(word.indexOf("=") + 1)];
   });
   return Object.fromEntries(pairs);

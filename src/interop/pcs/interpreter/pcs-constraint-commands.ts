@@ -1,5 +1,6 @@
-import type { XmlElement } from "../../core/xml/xml-element.ts";
-import { element, type Fields } from "../cib/cib-builder.ts";
+import type { XmlElement } from "../../../core/xml/xml-element.ts";
+import { element, type Fields } from "../../cib/cib-builder.ts";
+import { readPcsExpression } from "../pcs-rules.ts";
 import {
   isPair,
   namesAndPairs,
@@ -8,7 +9,6 @@ import {
   partsOf,
   refuse,
 } from "./pcs-arguments.ts";
-import { readPcsExpression } from "./pcs-rules.ts";
 
 /* Constraints get the ids that pcs generates, because later commands may refer to them. */
 
