@@ -162,6 +162,8 @@ test.skipIf(lacks(NAMESPACES, "/usr/bin/aws", "moto_server", "socat")).each([
     await startAll(lab);
     expect(await holders()).toEqual(Array(3).fill(one[key]));
 
+    // If node1 joined last, node2 has already held the addresses once.
+    api.changes = [];
     api.faults = [
       failure(503, "RequestLimitExceeded"),
       failure(429, "Throttling"),
@@ -170,7 +172,7 @@ test.skipIf(lacks(NAMESPACES, "/usr/bin/aws", "moto_server", "socat")).each([
     api.denied = "node1";
     await change(node1, "node standby node1");
     expect([await holders(), api.faults]).toEqual([Array(3).fill(two[key]), []]);
-    expect(api.changes.filter((each) => each === "AssociateAddress")).toHaveLength(2);
+    expect(api.changes.filter((each) => each === "AssociateAddress")).toHaveLength(1);
     await untilShown(node1, /elastic on node1: .*UnauthorizedOperation/);
     await untilShown(node1, /route on node1: .*UnauthorizedOperation/);
 
