@@ -61,6 +61,7 @@ properties:
   priority-fencing-delay: 15s         # two nodes learn it by default: see `paceline help quorum`
   symmetric-cluster: true
   maintenance-mode: false
+  observe-only: false                 # set by paceline adopt; needs maintenance-mode
   start-failure-is-fatal: true
   grace-period: 4s                    # how long a node may be silent before fencing and recovery
   standing-orders: true               # without fencing, start quick resources without waiting for the DC
