@@ -8,7 +8,7 @@ import type { Adoption } from "./adoption.ts";
 
 const DROP_IN = "/etc/systemd/system/paceline.service.d/50-adopted.conf";
 
-/** Requirements become wishes, because the end of a required unit would stop the daemon. */
+/** Requires= becomes Wants=, because the end of a required unit would stop the daemon. */
 const CARRIED: ReadonlyMap<string, string> = new Map([
   ["After", "After"],
   ["Wants", "Wants"],

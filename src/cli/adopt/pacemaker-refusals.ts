@@ -45,7 +45,7 @@ export function refuseSbd(host: AdoptingHost, cib: LiveCib | undefined): void {
   );
 }
 
-/** booth stores a ticket's lease in these attributes. */
+/** booth stores a ticket's lease in these attributes (pcmk_write_ticket_atomic in its src/pacemaker.c). */
 export function refuseBooth({ status }: LiveCib): void {
   const leased = status.tickets?.find(
     ({ attributes }) => attributes?.has("owner") && attributes.has("expires"),

@@ -3,7 +3,7 @@ import type { XmlElement } from "../../../core/xml/xml-element.ts";
 import type { Definition } from "../../../model/definition/definition.ts";
 import type { PcsArguments } from "./pcs-arguments.ts";
 
-/** What the interpreter edits: the definition of a cluster, or the empty one that an import fills. */
+/** The definition that the interpreter edits: that of a cluster, or the empty one that an import fills. */
 export interface EditTarget {
   readonly values: PlainMap;
   /**
