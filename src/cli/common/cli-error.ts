@@ -1,17 +1,10 @@
+import { CodedError } from "../../core/coded-error.ts";
 import { errorText } from "../../core/error-text.ts";
 import { type ExitCode, exitCodeOf } from "./cli-exit-codes.ts";
 
-/** Ends a command with a stable code, a message and an optional hint. */
-export class CliError extends Error {
+/** Ends a command, with the exit code that belongs to its code. */
+export class CliError extends CodedError {
   override readonly name = "CliError";
-  readonly code: string;
-  readonly hint: string | undefined;
-
-  constructor(code: string, message: string, hint?: string) {
-    super(message);
-    this.code = code;
-    this.hint = hint;
-  }
 }
 
 /** A usage error that the command-line parser cannot detect. */

@@ -9,10 +9,7 @@ export function checkProbePorts(
 ): void {
   const params = new InheritedParams(resources, templates);
   const owners = new Map<string, string>();
-  for (const source of resources) {
-    if (source.kind !== "primitive") continue;
-    const agent = params.agentOf(source);
-    if (agent?.provider !== "paceline" || agent.type !== "probe-port") continue;
+  for (const source of params.usersOf("probe-port")) {
     const { id, span } = source;
     const port = params.valuesOf(source, "port")[0]?.text;
     if (port === undefined) {

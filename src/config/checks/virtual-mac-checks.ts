@@ -9,8 +9,7 @@ export function checkVirtualMacs(
 ): void {
   const params = new InheritedParams(resources, templates);
   const owners = new Map<string, string>();
-  for (const source of resources) {
-    if (source.kind !== "primitive" || params.agentOf(source)?.type !== "vip") continue;
+  for (const source of params.usersOf("vip")) {
     const mac = params.valuesOf(source, "virtual_mac")[0]?.text.toLowerCase();
     if (!mac) continue;
     const { id } = source;

@@ -1,14 +1,7 @@
-/** An edit that cannot be made. The CLI shows it, and an import reports it with its line. */
-export class EditError extends Error {
-  readonly code: string;
-  readonly hint: string | undefined;
+import { CodedError } from "../../core/coded-error.ts";
 
-  constructor(code: string, message: string, hint?: string) {
-    super(message);
-    this.code = code;
-    this.hint = hint;
-  }
-}
+/** An edit that cannot be made. The CLI shows it, and an import reports it with its line. */
+export class EditError extends CodedError {}
 
 export function notEditable(reason: string): EditError {
   return new EditError(

@@ -18,16 +18,28 @@ interface GivenSet {
  * `paramsFor`.
  */
 export class InheritedParams {
+  readonly #resources: readonly ResourceSource[];
   readonly #templates = new Map<string, PrimitiveSource>();
   readonly #parents = new Map<string, ResourceSource>();
 
   constructor(resources: readonly ResourceSource[], templates: readonly ResourceSource[]) {
+    this.#resources = resources;
     for (const each of templates) if (each.kind === "primitive") this.#templates.set(each.id, each);
     for (const each of resources) for (const part of partsOf(each)) this.#parents.set(part, each);
   }
 
   agentOf({ primitive }: PrimitiveSource): AgentName | undefined {
     return primitive.agent ?? this.#templates.get(primitive.template ?? "")?.primitive.agent;
+  }
+
+  /** The primitives that use this agent of paceline's. */
+  usersOf(type: string): PrimitiveSource[] {
+    return this.#resources
+      .filter((each) => each.kind === "primitive")
+      .filter((each) => {
+        const agent = this.agentOf(each);
+        return agent?.provider === "paceline" && agent.type === type;
+      });
   }
 
   /**
