@@ -220,6 +220,21 @@ test("the dependencies in the unit's drop-ins are carried over, and other settin
     readFileSync(join(root, "etc/systemd/system/paceline.service.d/50-adopted.conf"), "utf8"),
   ).toMatch(/\n\[Unit\]\nWants=iscsi.service\nAfter=iscsi.service b.mount\nWants=c.service\n$/);
   expect(texts.err).toContain(`LimitNOFILE= in ${file} is not carried over`);
+  expect(texts.err.match(/(?<=starts even if )\S+/g)).toEqual(["iscsi.service", "c.service"]);
+});
+
+test.each([
+  ["db", null],
+  ["database", ["the ban of db from node2"]],
+])("with a definition that calls the resource %s, the lost bans are %j", async (name, lost) => {
+  const constraints = ban("node1", "2020-01-01 00:00:00Z") + ban("node2", "2030-01-01 00:00:00Z");
+  const { adopt, write, root, texts } = pacemakerHost({ constraints });
+  write(
+    "own.yaml",
+    `cluster: store\nnodes: { node1: 10.0.0.1, node2: 10.0.0.2 }\nresources:\n  ${name}: { agent: dummy }\n`,
+  );
+  await adopt({ definition: join(root, "own.yaml"), dryRun: true });
+  expect(texts.err.match(/the ban .*(?= is not carried over)/g)).toEqual(lost);
 });
 
 test("a new attempt forgets the resources that an earlier one found", async () => {

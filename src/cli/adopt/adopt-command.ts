@@ -26,6 +26,7 @@ import {
 import { handOver } from "./hand-over.ts";
 import { adoptingFrom, managingText, observingText } from "./observing-definition.ts";
 import { refuseUnfencedPair } from "./pacemaker-refusals.ts";
+import { showLostState } from "./state-transfer.ts";
 
 export interface AdoptOptions extends HandOverOptions, ImportInputs {
   readonly from?: string;
@@ -70,6 +71,7 @@ export async function adoptCommand(
   await refuseUnitTies(adoption);
   const unitSettings = await readUnitSettings(adoption);
   showUnitSettings(adoption, unitSettings);
+  await showLostState(adoption);
   await showPlan(adoption);
   if (options.dryRun === true) return EXIT.ok;
   await requireConsent(adoption, "Start paceline on this node, in maintenance mode?");

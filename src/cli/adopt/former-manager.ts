@@ -46,6 +46,8 @@ export interface FormerManager {
   active(definition: Definition, node: string): Promise<ActiveResource[]>;
   /** The current state of the cluster and of this node that the definition does not hold. */
   state(definition: Definition, node: string, now: WallTime): Promise<StateItem[]>;
+  /** Describes the state that cannot be carried over, because the definition lacks its resource. */
+  lostState?(definition: Definition, now: WallTime): Promise<string[]>;
   /** Whether other hosts would take resources over if the manager ended here before them. */
   mustEndLast(definition: Definition): boolean;
   /** Runs on all nodes before `release` runs on any. */

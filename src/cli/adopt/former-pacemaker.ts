@@ -26,7 +26,7 @@ import {
   refuseOtherKeys,
   refuseSbd,
 } from "./pacemaker-refusals.ts";
-import { type LiveCib, pacemakerState } from "./pacemaker-state.ts";
+import { type LiveCib, lostMoves, pacemakerState } from "./pacemaker-state.ts";
 
 const MAINTENANCE = ["crm_attribute", "--name", "maintenance-mode", "--update"] as const;
 
@@ -98,6 +98,10 @@ export class FormerPacemaker implements FormerManager {
 
   async state({ policy }: Definition, node: string, now: WallTime): Promise<StateItem[]> {
     return pacemakerState(await this.#cib(), policy, node, now);
+  }
+
+  async lostState({ policy }: Definition, now: WallTime): Promise<string[]> {
+    return this.isRunning() ? lostMoves((await this.#cib()).definition, policy, now) : [];
   }
 
   mustEndLast(): boolean {

@@ -23,6 +23,8 @@ export interface UnitSettings {
   readonly carried: readonly string[];
   /** Describes the settings that are not carried over. */
   readonly left: readonly string[];
+  /** The units that were required, and are only wanted from now on. */
+  readonly weakened: readonly string[];
 }
 
 /** Throws if systemd starts or stops the former manager together with another unit. */
@@ -58,26 +60,28 @@ export async function readUnitSettings({
   const resources = managedUnits(definition.policy);
   const carried = new Set<string>();
   const left = new Set<string>();
+  const weakened = new Set<string>();
   const carry = (name: string, values: readonly string[]): void => {
     // systemd must not start a resource at boot.
     const others = values.filter((unit) => !FORMER_STACK.test(unit) && !resources.has(unit));
-    if (others.length > 0) carried.add(`${name}=${others.join(" ")}`);
+    if (others.length > 0) carried.add(`${CARRIED.get(name)}=${others.join(" ")}`);
+    if (name === "Requires") for (const unit of others) weakened.add(unit);
   };
   for (const unit of manager.units) {
     const base = `/etc/systemd/system/${unit}`;
     const files = wordsOf(await host.showUnit(unit, "FragmentPath,DropInPaths"));
     for (const file of files.filter((each) => each.startsWith(base))) {
       for (const [name, value] of settingsIn(join(host.root, file))) {
-        const own = CARRIED.get(name);
-        if (own !== undefined) carry(own, wordsOf(value));
+        if (CARRIED.has(name)) carry(name, wordsOf(value));
         else left.add(file === base ? `the rest of ${file}` : `${name}= in ${file}`);
       }
     }
-    for (const links of ["wants", "requires"].map((kind) => join(host.root, `${base}.${kind}`))) {
-      if (existsSync(links)) carry("Wants", readdirSync(links));
+    for (const name of ["Wants", "Requires"]) {
+      const links = join(host.root, `${base}.${name.toLowerCase()}`);
+      if (existsSync(links)) carry(name, readdirSync(links));
     }
   }
-  return { carried: [...carried], left: [...left] };
+  return { carried: [...carried], left: [...left], weakened: [...weakened] };
 }
 
 /** See systemd.syntax(7). */
@@ -91,8 +95,14 @@ function settingsIn(file: string): [name: string, value: string][] {
   ]);
 }
 
-export function showUnitSettings({ context }: Adoption, { carried, left }: UnitSettings): void {
+export function showUnitSettings({ context }: Adoption, settings: UnitSettings): void {
+  const { carried, left, weakened } = settings;
   for (const line of carried) context.out(`to be carried over to ${DROP_IN}: ${plain(line)}\n`);
+  for (const unit of weakened) {
+    context.err(
+      `warning: paceline starts even if ${plain(unit)} fails, because Requires= becomes Wants=\n→ if resources need that unit, make it a resource and order them after it\n`,
+    );
+  }
   for (const each of left) {
     context.err(
       `warning: ${plain(each)} is not carried over\n→ if it is still needed: systemctl edit paceline\n`,

@@ -15,6 +15,8 @@ export interface LiveCib {
   readonly status: ClusterStatus;
 }
 
+type Move = Extract<StateItem, { kind: "override" }>;
+
 /** Node attributes that belong to Pacemaker and not to an agent. */
 const INTERNAL = /^(#|fail-count-|last-failure-|(shutdown|terminate|standby|maintenance)$)/;
 
@@ -54,20 +56,39 @@ function attributeItems(scope: AttributeScope, values: Iterable<[string, string]
     .map(([name, value]) => ({ kind: "attribute", scope, name, value }));
 }
 
-function moveItems(
+/** Describes the manual bans and moves that are lost, because `adopted` has no resource of that name. */
+export function lostMoves(
+  cib: PolicyDefinition,
+  adopted: PolicyDefinition,
+  now: WallTime,
+): string[] {
+  const isResource = (target: string): boolean => {
+    const resource = findResource(cib, target)?.resource;
+    // Fence devices are not resources in paceline.
+    return resource?.kind === "primitive" ? resource.agent?.class !== "stonith" : !!resource;
+  };
+  return movesInForce(cib, adopted, now)
+    .filter(({ spec: { target } }) => isResource(target) && !findResource(adopted, target))
+    .map(({ spec: { kind, target, node } }) =>
+      kind === "ban" ? `the ban of ${target} from ${node}` : `the move of ${target} to ${node}`,
+    );
+}
+
+function moveItems(cib: PolicyDefinition, adopted: PolicyDefinition, now: WallTime): StateItem[] {
+  return movesInForce(cib, adopted, now).filter(({ spec }) => findResource(adopted, spec.target));
+}
+
+function movesInForce(
   { constraints }: PolicyDefinition,
   adopted: PolicyDefinition,
   now: WallTime,
-): StateItem[] {
+): Move[] {
   return (
     constraints
       .flatMap((each) => manualMove(each) ?? [])
-      // Fence devices are no longer resources, and Pacemaker keeps the bans of a removed node.
-      .filter(
-        ({ target, node }) =>
-          findResource(adopted, target) && adopted.nodes.some(({ name }) => name === node),
-      )
-      .flatMap(({ until, ...spec }): StateItem[] => {
+      // Pacemaker keeps the bans of a removed node.
+      .filter(({ node }) => adopted.nodes.some(({ name }) => name === node))
+      .flatMap(({ until, ...spec }): Move[] => {
         if (until === undefined) return [{ kind: "override", spec }];
         const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
         const expires = (parseDateTime(until, timeZone) ?? 0) * 1_000;

@@ -38,6 +38,14 @@ export async function transferState(adoption: Adoption, client: ControlClient): 
   }
 }
 
+export async function showLostState({ context, manager, definition }: Adoption): Promise<void> {
+  for (const each of (await manager.lostState?.(definition, context.now())) ?? []) {
+    context.err(
+      `warning: ${plain(each)} is not carried over, because the definition has no such resource\n→ if you renamed it, keep the old name, and use paceline resource rename after the hand-over\n`,
+    );
+  }
+}
+
 function transferOf({ context, manager }: Adoption, item: StateItem): Transfer {
   switch (item.kind) {
     case "attribute": {
