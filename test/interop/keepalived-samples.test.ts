@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
@@ -6,31 +6,34 @@ import type { Definition } from "../../src/model/definition/definition.ts";
 import { plainValue } from "../../src/model/definition/plain-value.ts";
 import { primitivesIn } from "../../src/model/definition/policy-definition.ts";
 import { plan } from "../../src/policy/make-plan.ts";
-import { lacks, sharedData } from "../support/prerequisites.ts";
 import { imported } from "./keepalived-files.ts";
 
-const SHARED = resolve(import.meta.dirname, "../../../shared/keepalived");
-describe.skipIf(lacks(sharedData("keepalived")))("typical configurations", () => {
-  const files = existsSync(SHARED) ? readdirSync(SHARED) : [];
+const SAMPLES = resolve(import.meta.dirname, "keepalived-samples");
+describe("typical configurations", () => {
+  const files = readdirSync(SAMPLES);
   const names = files.flatMap((name) => /^(\d.*)\.yaml$/.exec(name)?.[1] ?? []);
 
-  /** Of one file for all hosts, or of a file for each. */
+  /** The arguments of the import: one file for all hosts, or a file for each. */
   const hostsOf = (name: string): string[] => {
     const each = ["", "-node2", "-node3"].filter((more) => files.includes(`${name}${more}.conf`));
-    const one = [`node1=${join(SHARED, `${name}.conf`)}`, `node2=${join(SHARED, `${name}.conf`)}`];
+    const one = [
+      `node1=${join(SAMPLES, `${name}.conf`)}`,
+      `node2=${join(SAMPLES, `${name}.conf`)}`,
+    ];
     if (each.length < 2) return one;
-    return each.map((more, i) => `node${i + 1}=${join(SHARED, `${name}${more}.conf`)}`);
+    return each.map((more, i) => `node${i + 1}=${join(SAMPLES, `${name}${more}.conf`)}`);
   };
 
-  test.each(names)("%s: all is where the definition made by hand has it", (name) => {
+  test.each(names)("%s: the import places addresses as the reference definition does", (name) => {
     const hosts = hostsOf(name);
     const address = hosts.map((_host, i) => `node${i + 1}=10.77.0.${i + 1}`);
     const own = loadDefinition(imported(hosts, { address })).definition!;
-    const byHand = loadDefinition(readFileSync(join(SHARED, `${name}.yaml`), "utf8")).definition!;
+    const reference = loadDefinition(readFileSync(join(SAMPLES, `${name}.yaml`), "utf8"))
+      .definition!;
     for (const event of EVENTS) {
-      // By hand, a check looked after a keepalived that went on balancing.
+      // The reference definition leaves the balancing to keepalived, and checks that it runs.
       if (event.startsWith("checks fail") && own.services !== undefined) continue;
-      expect([event, placesOf(own, event)]).toEqual([event, placesOf(byHand, event)]);
+      expect([event, placesOf(own, event)]).toEqual([event, placesOf(reference, event)]);
     }
   });
 });
