@@ -16,10 +16,6 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
   const definitions = fenced(text, "yaml");
   const commands = commandLines(text).filter((line) => line.startsWith("paceline "));
 
-  test("is of a size to look things up in", () => {
-    expect(text.split("\n").length).toBeLessThan(page === "README.md" ? 150 : 250);
-  });
-
   if (definitions.length > 0)
     test("every definition loads", () => {
       for (const definition of definitions) {

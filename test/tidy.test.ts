@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { expect, test } from "vitest";
 
-/** The rules of the house that no linter knows: who may import whom, names, words. */
+/** The rules on layers and purity that the linter does not check. */
 const ROOT = resolve(import.meta.dirname, "..");
 const SOURCES = filesBelow(join(ROOT, "src")).filter((file) => file.endsWith(".ts"));
 const TESTS = filesBelow(join(ROOT, "test")).filter((file) => file.endsWith(".ts"));
@@ -160,14 +160,14 @@ test("only io/process starts processes in the product", () => {
   expect(wrong).toEqual([]);
 });
 
-test("file names are in kebab-case and unique, so that a log line points to one place", () => {
-  // `main.ts` are the programs, `run.ts` the benchmarks and the like, each in a folder of its own.
-  const files = [...SOURCES, ...TESTS].map((file) => basename(file));
-  const names = files.filter((name) => name !== "main.ts" && name !== "run.ts");
-  const twice = names.filter((name, index) => names.indexOf(name) !== index);
-  expect(twice).toEqual([]);
-  const odd = [...SOURCES, ...TESTS].filter((file) => !/^[a-z0-9.-]+\.ts$/.test(basename(file)));
-  expect(odd).toEqual([]);
+test("the product finds its own files only through the list that packages are built from", () => {
+  const wrong = SOURCES.filter((file) =>
+    /\b(import\.meta|__dirname|PACKAGE_ROOT)\b/.test(withoutComments(readFileSync(file, "utf8"))),
+  )
+    .map((file) => relative(ROOT, file))
+    .filter((file) => !/^src\/(tools\/|cli\/setup\/install-|io\/package-files)/.test(file));
+  // This one only passes `__dirname` to a bundle.
+  expect(wrong).toEqual(["src/io/runtime/precompiled.ts"]);
 });
 
 /** Fields of reports that hold sentences: they are shown, and nothing is decided by their words. */

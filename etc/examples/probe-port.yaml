@@ -1,5 +1,5 @@
 # A service behind a load balancer, which probes port 61000 of every node by TCP or HTTP.
-# The port is open only on the node that runs the service. See `paceline help load-balancers`.
+# The port is open only on the node that runs the service. See `paceline help addresses`.
 cluster: probed
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: { addresses: [10.0.0.3], role: witness } }
 messaging: { transport: unicast, advert-interval: 500ms }

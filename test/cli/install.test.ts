@@ -16,7 +16,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { packageRoot } from "../../src/cli/setup/install-steps.ts";
+import { PACKAGE_ROOT } from "../../src/io/package-files.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { paceline } from "./fake-daemon.ts";
 
@@ -246,7 +246,7 @@ describe("the service", () => {
 
   /** The lines of a unit of this package. */
   const linesOf = (name: string): string[] =>
-    readFileSync(join(packageRoot(), `systemd/${name}.service`), "utf8").split("\n");
+    readFileSync(join(PACKAGE_ROOT, `systemd/${name}.service`), "utf8").split("\n");
 
   test("has what the cluster's safety rests on", () => {
     expect(linesOf("paceline")).toEqual(
@@ -304,7 +304,7 @@ describe("the service", () => {
     "systemd finds no fault with %s (skipped without systemd-analyze)",
     async (name) => {
       // systemd checks that the programs exist, so they are stood in for by `true`.
-      const text = readFileSync(join(packageRoot(), `systemd/${name}.service`), "utf8");
+      const text = readFileSync(join(PACKAGE_ROOT, `systemd/${name}.service`), "utf8");
       const unit = join(root, `${name}.service`);
       writeFileSync(unit, text.replace(/^(Exec\w+=[-+]*)\/usr\/local\/bin\/\w+/gm, "$1/bin/true"));
       const checked = spawnSync("systemd-analyze", ["verify", "--man=no", unit], {

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { programFiles } from "../../src/cli/setup/install-steps.ts";
+import { programFiles } from "../../src/cli/setup/program-files.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
 import { withOwnBytecode } from "../../src/tools/package/bytecode.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { definitionSchema } from "../../src/config/schema/definition-schema.ts";
 import type { Random } from "../../src/core/random.ts";
-import { PACKAGE_ROOT } from "../../src/io/package-root.ts";
+import { packageFile } from "../../src/io/package-files.ts";
 import { oneOf } from "../operator/outage-events.ts";
 import type { Draft, Tree } from "./draft.ts";
 
@@ -25,7 +25,7 @@ interface Setting {
 }
 
 const SCHEMA: SchemaNode = definitionSchema(
-  readFileSync(new URL("etc/reference.yaml", PACKAGE_ROOT), "utf8"),
+  readFileSync(packageFile("etc/reference.yaml"), "utf8"),
 );
 
 /** A setting takes its values from the first list that its pattern accepts completely. */

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { programFiles } from "../../src/cli/setup/install-steps.ts";
+import { programFiles } from "../../src/cli/setup/program-files.ts";
 import { VERSION } from "../../src/core/version.ts";
 import { currentCommit, ROOT } from "../../src/tools/build/checkout.ts";
 import { lacks } from "../support/prerequisites.ts";

@@ -1,10 +1,10 @@
 import { hostname } from "node:os";
-import { fileURLToPath } from "node:url";
 import { checkForeignParams } from "../../config/checks/agent-param-checks.ts";
 import { SourceText } from "../../config/yaml/source-text.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { hostEnvironment } from "../../io/agents/environment-file.ts";
 import { AgentExecutor } from "../../io/executor/agent-executor.ts";
+import { packageFile } from "../../io/package-files.ts";
 import { ocfEnvironment } from "../../lrm/ocf-environment.ts";
 import { agentExitReason } from "../../lrm/ocf-outcome.ts";
 import type { AgentMetaData } from "../../model/agents/agent-meta-data.ts";
@@ -26,7 +26,7 @@ import {
 import { type TestedResource, testedResource } from "./tested-resource.ts";
 import { withResourceInMaintenance } from "./trial-guard.ts";
 
-const HELPERS = fileURLToPath(new URL("../../../agents/helpers", import.meta.url));
+const HELPERS = packageFile("agents/helpers");
 const OCF_ROOT = "/usr/lib/ocf";
 /** The same minimum as for an operation that has no timeout in the definition. */
 const TIMEOUT_MIN_MS = 20_000;

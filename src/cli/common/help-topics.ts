@@ -1,10 +1,6 @@
 import { readFileSync } from "node:fs";
+import { packageFile } from "../../io/package-files.ts";
 import type { Paint } from "../../views/format/paint.ts";
-
-/** `src/manual` in a checkout, `dist/manual` in an installation. */
-const PAGES = new URL("../../manual/", import.meta.url);
-/** The reference of all settings, shown as a help topic. */
-const REFERENCE = new URL("../../../etc/reference.yaml", import.meta.url);
 
 /** The table of contents, in the order of the README. */
 export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
@@ -30,7 +26,6 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "definition",
     "reference",
     "addresses",
-    "load-balancers",
     "changes",
     "reverting",
     "reconfiguring",
@@ -57,7 +52,6 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "automation",
     "drills",
     "upgrades",
-    "older-upgrades",
     "troubleshooting",
     "blocked",
     "recovery",
@@ -79,6 +73,8 @@ export const FORMER_TOPICS: ReadonlyMap<string, string> = new Map([
   ["backup", "recovery"],
   ["editing", "definition"],
   ["fence-devices", "fencing"],
+  ["load-balancers", "addresses"],
+  ["older-upgrades", "upgrades"],
   ["releases", "upgrades"],
   ["replication", "database"],
 ]);
@@ -92,7 +88,8 @@ export function helpTopics(): string[] {
 export async function topicText(topic: string, paint: Paint): Promise<string | undefined> {
   const name = FORMER_TOPICS.get(topic) ?? topic;
   if (!helpTopics().includes(name)) return undefined;
-  if (name === "reference") return readFileSync(REFERENCE, "utf8");
+  if (name === "reference") return readFileSync(packageFile("etc/reference.yaml"), "utf8");
   const { manualText } = await import("../../views/format/manual-text.ts");
-  return `${manualText(readFileSync(new URL(`${name}.md`, PAGES), "utf8"), paint).join("\n")}\n`;
+  const page = readFileSync(packageFile(`dist/manual/${name}.md`), "utf8");
+  return `${manualText(page, paint).join("\n")}\n`;
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Command, Option } from "commander";
+import { packageFile } from "../../io/package-files.ts";
 import { helpTopics } from "../common/help-topics.ts";
 
 /** The source of completions for each argument name. */
@@ -28,7 +29,7 @@ export function bashCompletion(program: Command): string {
     return `    "${path}") words="${words.join(" ")}"${sources} values="${values.join(" ")}" ;;`;
   });
   const valued = [...new Set(valuedOptions(program))].sort().join(" | ");
-  return readFileSync(new URL("./completion.bash", import.meta.url), "utf8")
+  return readFileSync(packageFile("dist/cli/setup/completion.bash"), "utf8")
     .replace("# @CASES@", cases.join("\n"))
     .replace("@VALUED@", valued)
     .replace("@PAGES@", helpTopics().join(" "));

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
+import { PACKAGE_ROOT } from "../../io/package-files.ts";
 import { columns } from "../../views/format/columns.ts";
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
@@ -9,7 +10,7 @@ import { DEFAULT_DEFINITION, readDefinition } from "../common/definition-source.
 import type { YesOptions } from "../common/program-options.ts";
 import { bootDiagnostics } from "../config/boot-checks.ts";
 import { applyStep, type StepResult } from "./install-files.ts";
-import { type InstallRole, installSteps, packageRoot, type Step } from "./install-steps.ts";
+import { type InstallRole, installSteps, type Step } from "./install-steps.ts";
 import { applyTree } from "./install-tree.ts";
 import { hasSystemd, systemctl } from "./service-manager.ts";
 
@@ -113,7 +114,7 @@ Next:
  * change.
  */
 export function refuseForPackage(next: string): void {
-  if (!packageRoot().startsWith("/usr/lib/paceline/")) return;
+  if (!PACKAGE_ROOT.startsWith("/usr/lib/paceline/")) return;
   const message =
     "this paceline came with a package, so only the package manager installs and removes it";
   throw new CliError("PACKAGED", message, next);

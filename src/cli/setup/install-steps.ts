@@ -1,13 +1,14 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join, relative } from "node:path";
 import type { Command } from "commander";
+import { PACKAGE_ROOT } from "../../io/package-files.ts";
 import { createKeyFile } from "../../io/storage/key-file.ts";
 import { CliError } from "../common/cli-error.ts";
 import { bashCompletion } from "./completion-script.ts";
 import type { InstallStep } from "./install-files.ts";
 import { type FileStep, isReleaseOf, type TreeStep } from "./install-tree.ts";
 import { launchCommand, launcherText, type ProgramName, unitText } from "./launch-command.ts";
+import { fileStep, installerFiles, treeSteps } from "./program-files.ts";
 
 /** Where Pacemaker and paceline look for OCF agents: resource.d/PROVIDER/TYPE. */
 export const AGENT_DIR = "/usr/lib/ocf/resource.d/paceline";
@@ -32,7 +33,7 @@ export function installSteps(
   root: string,
   role: InstallRole,
 ): Step[] {
-  const source = packageRoot();
+  const source = PACKAGE_ROOT;
   const home = programHome(source, prefix, root);
   const program: Step[] = [
     ...(isSame(join(root, home), source) ? [] : [programStep(source, home)]),
@@ -75,11 +76,6 @@ function createKey(path: string): void {
   if ("problem" in made) throw new CliError("KEY_FILE", made.problem.message, made.problem.hint);
 }
 
-/** The root of this package, three levels above this file's directory in both src/ and dist/. */
-export function packageRoot(): string {
-  return resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
-}
-
 /**
  * A package that npm put under the prefix is used where it is. A clone, which may move or vanish,
  * is copied there.
@@ -93,42 +89,7 @@ function programHome(source: string, prefix: string, root: string): string {
 }
 
 function programStep(source: string, home: string): TreeStep {
-  return { kind: "tree", path: home, files: programFiles(source, home) };
-}
-
-/** The files needed at run time, including a bundled Node.js. */
-export function programFiles(source: string, home: string): FileStep[] {
-  const files = ["bin", "dist", "agents", "etc", "systemd"].flatMap((folder) =>
-    treeSteps(join(source, folder), `${home}/${folder}`),
-  );
-  const modules = runtimeModules(source).flatMap((name) => {
-    const steps = treeSteps(join(source, "node_modules", name), `${home}/node_modules/${name}`);
-    // The dependencies' executables and man pages are not needed.
-    return steps.filter(({ path }) => !/\/node_modules\/[^/]+\/(bin|man)\//.test(path));
-  });
-  const shipped = files.filter(({ path }) => !path.startsWith(`${home}/dist/tools/`));
-  const metadata = ["package.json", "LICENSE"].map((name) =>
-    fileStep(join(source, name), `${home}/${name}`),
-  );
-  return [...shipped, ...modules, ...metadata];
-}
-
-/** The transitive runtime dependencies. npm installs them in a flat directory. */
-function runtimeModules(source: string): string[] {
-  const found = new Set<string>();
-  const visit = (directory: string): void => {
-    const manifest = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as {
-      readonly dependencies?: Readonly<Record<string, string>>;
-    };
-    for (const name of Object.keys(manifest.dependencies ?? {}).sort()) {
-      const place = join(source, "node_modules", name);
-      if (found.has(name) || !existsSync(place)) continue;
-      found.add(name);
-      visit(place);
-    }
-  };
-  visit(source);
-  return [...found].sort();
+  return { kind: "tree", path: home, files: installerFiles(source, home) };
 }
 
 export function agentSteps(source: string): FileStep[] {
@@ -182,34 +143,4 @@ export function completionStep(cli: Command, prefix: string): FileStep {
 /** Only examples are installed. The definition belongs to the operator. */
 function exampleSteps(source: string): InstallStep[] {
   return treeSteps(join(source, "etc"), `${CONFIG_DIR}/examples`);
-}
-
-/** Types, source maps, tests, manuals: two thirds of the files, and none is read at run time. */
-const FOR_DEVELOPERS = /\.(d\.[cm]?ts|[cm]?ts|map|flow|yml|zip|html)$|^\.|^(?!LICEN[CS]E).*\.md$/i;
-/** Exceptions: the pages of `paceline help`, the alert rules for Prometheus, and the Ansible role. */
-const FOR_OPERATORS = /\/dist\/manual\/[^/]+\.md$|\/etc\/(monitoring|ansible)\/.+\.yml$/;
-const FOLDERS_FOR_DEVELOPERS = /^(\.github|benchmarks?|browser|docs|tests?)$/;
-
-export function treeSteps(from: string, to: string): FileStep[] {
-  if (!existsSync(from)) return [];
-  return readdirSync(from, { withFileTypes: true })
-    .sort((a, b) => (a.name < b.name ? -1 : 1))
-    .flatMap((entry) => {
-      const source = join(from, entry.name);
-      if (entry.isDirectory()) {
-        if (FOLDERS_FOR_DEVELOPERS.test(entry.name)) return [];
-        return treeSteps(source, `${to}/${entry.name}`);
-      }
-      const isWanted = FOR_OPERATORS.test(source) || !FOR_DEVELOPERS.test(entry.name);
-      return entry.isFile() && isWanted ? [fileStep(source, `${to}/${entry.name}`)] : [];
-    });
-}
-
-/** Files that must be executable even if a copy lost the file modes. */
-const PROGRAM = /\/dist\/(cli|daemon)\/main\.js$|\/agents\/helpers\/[^/]+$/;
-
-function fileStep(source: string, path: string): FileStep {
-  const isProgram = PROGRAM.test(source);
-  const executable = isProgram || (statSync(source).mode & 0o111) !== 0;
-  return { kind: "file", path, mode: executable ? 0o755 : 0o644, content: readFileSync(source) };
 }

@@ -1,8 +1,7 @@
-import { fileURLToPath } from "node:url";
-import { PACKAGE_ROOT } from "../../io/package-root.ts";
+import { packageFile } from "../../io/package-files.ts";
 import { runProgram } from "../../io/process/run-program.ts";
 
-const COMMAND = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
+const COMMAND = packageFile("dist/cli/main.js");
 
 /** Exit codes of `paceline`: no daemon, no quorum or DC, timed out. */
 const RETRYABLE_EXIT_CODES: readonly number[] = [3, 4, 7];

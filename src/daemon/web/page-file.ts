@@ -1,8 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { PACKAGE_ROOT } from "../../io/package-root.ts";
-
-const FOLDER = new URL("dist/daemon/web/page/", PACKAGE_ROOT);
+import { packageFile } from "../../io/package-files.ts";
 
 export interface Page {
   readonly html: string;
@@ -12,9 +10,9 @@ export interface Page {
 
 /** Reads the page and inlines its scripts. */
 export function readPage(): Page {
-  const html = readFileSync(new URL("page.html", FOLDER), "utf8").replace(
+  const html = read("page.html").replace(
     /<script src="([a-z-]+\.js)"><\/script>/g,
-    (_tag, file: string) => `<script>\n${readFileSync(new URL(file, FOLDER), "utf8")}</script>`,
+    (_tag, file: string) => `<script>\n${read(file)}</script>`,
   );
   const hashes = [...html.matchAll(/<script>([\s\S]*?)<\/script>/g)].map(
     ([, script = ""]) => `'sha256-${createHash("sha256").update(script).digest("base64")}'`,
@@ -30,4 +28,8 @@ export function readPage(): Page {
     "frame-ancestors 'none'",
   ].join("; ");
   return { html, policy };
+}
+
+function read(name: string): string {
+  return readFileSync(packageFile(`dist/daemon/web/page/${name}`), "utf8");
 }

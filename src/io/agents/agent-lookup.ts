@@ -1,7 +1,6 @@
 import { existsSync, statSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
-import { PACKAGE_ROOT } from "../package-root.ts";
+import { packageFile } from "../package-files.ts";
 
 /** The locations of agents. */
 export interface AgentPaths {
@@ -14,7 +13,7 @@ export interface AgentPaths {
 }
 
 /** The bundled agents: next to `src` in a checkout, and next to `dist` in an installation. */
-export const OWN_AGENT_DIR = fileURLToPath(new URL("agents", PACKAGE_ROOT));
+export const OWN_AGENT_DIR = packageFile("agents/");
 
 export const AGENT_PATHS: AgentPaths = {
   agentDirs: [OWN_AGENT_DIR],

@@ -1,9 +1,8 @@
-import { fileURLToPath } from "node:url";
 import type { PlannedDrill } from "../../model/definition/drill-result.ts";
-import { PACKAGE_ROOT } from "../package-root.ts";
+import { packageFile } from "../package-files.ts";
 import { startHelper } from "./start-process.ts";
 
-const PROGRAM = fileURLToPath(new URL("dist/cli/main.js", PACKAGE_ROOT));
+const PROGRAM = packageFile("dist/cli/main.js");
 
 /**
  * Starts a scheduled `paceline drill`. The process outlives the daemon, so it can always move

@@ -3,10 +3,9 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Script } from "node:vm";
-import { PACKAGE_ROOT } from "../package-root.ts";
+import { packageFile } from "../package-files.ts";
 
 /*
  * The main thread and the messaging thread each run one CommonJS bundle, with cached bytecode beside it. The cache
@@ -18,7 +17,7 @@ import { PACKAGE_ROOT } from "../package-root.ts";
 const DIGEST_BYTES = 20;
 
 export function bundleFile(name: "daemon" | "messaging"): string {
-  return fileURLToPath(new URL(`dist/bundle/${name}.cjs`, PACKAGE_ROOT));
+  return packageFile(`dist/bundle/${name}.cjs`);
 }
 
 /** Runs a bundle and returns its exports. */

@@ -10,7 +10,7 @@ import type {
   PeerQuality,
 } from "../../model/cluster/peer.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
-import { PACKAGE_ROOT } from "../package-root.ts";
+import { packageFile } from "../package-files.ts";
 import { SINGLE_THREADED_GC } from "../runtime/thread-priority.ts";
 import { ThreadWriter, threadMemory } from "../runtime/thread-stream.ts";
 import { Doorbell } from "../runtime/thread-wakeup.ts";
@@ -64,7 +64,7 @@ export class MessagingWorker {
     // Wake the thread once per step, after its agents have started, because the thread preempts
     // this one.
     this.#commands = new ThreadWriter(memory, () => queueMicrotask(() => this.#wake()));
-    const file = new URL("dist/bundle/messaging-thread-start.cjs", PACKAGE_ROOT);
+    const file = packageFile("dist/bundle/messaging-thread-start.cjs");
     this.#worker = new Worker(options.threadFile ?? file, {
       workerData,
       name: "messaging",

@@ -6,7 +6,7 @@ import { nodeFlagsOf } from "../node-flags.ts";
 import { ROOT } from "./checkout.ts";
 import { COMMON_OPTIONS } from "./transpile.ts";
 
-/** At the depth of `io/package-root.ts`, which finds the package from import.meta.url. */
+/** At the depth of `io/package-files.ts`, which finds the package from import.meta.url. */
 const BUNDLES = join(ROOT, "dist/bundle");
 
 /**
@@ -25,6 +25,8 @@ const LOADED_ON_DEMAND: Readonly<Record<string, string>> = {
   "bundle/standby-helper": "crm-compat/standby-helper",
   "io/check-probe": "io/probes/check-probe",
 };
+
+export const FORMER_MODULES = Object.keys(LOADED_ON_DEMAND).map((name) => `dist/${name}.js`);
 
 /** Bundles the daemon, which would otherwise spend most of its start loading hundreds of modules. */
 export async function bundleDaemon(define: Record<string, string>): Promise<void> {

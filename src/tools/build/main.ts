@@ -1,10 +1,12 @@
 /** Builds `src` into `dist`; with `--tests`, also the programs in `test` into `dist-test`. */
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { ASSETS, PROGRAMS } from "../../io/package-files.ts";
 import { currentCommit, ROOT } from "./checkout.ts";
-import { bundleDaemon, precompileDaemon } from "./daemon-bundle.ts";
+import { bundleDaemon, FORMER_MODULES, precompileDaemon } from "./daemon-bundle.ts";
 import { bundleDrivers } from "./driver-bundles.ts";
 import { thirdPartyLicenses } from "./licenses.ts";
+import { writeModuleList } from "./module-list.ts";
 import { transpile } from "./transpile.ts";
 
 const { values } = parseArgs({ options: { tests: { type: "boolean" } } });
@@ -16,9 +18,8 @@ await transpile("src", "dist", define);
 await bundleDaemon(define);
 await bundleDrivers();
 precompileDaemon(process.execPath, ROOT);
-cpSync("src/manual", "dist/manual", { recursive: true });
-cpSync("src/cli/setup/completion.bash", "dist/cli/setup/completion.bash");
-cpSync("src/daemon/web/page", "dist/daemon/web/page", { recursive: true });
+for (const name of ASSETS) cpSync(name.replace(/^dist/, "src"), name, { recursive: true });
+await writeModuleList([...PROGRAMS, ...FORMER_MODULES]);
 writeFileSync("dist/THIRD-PARTY-LICENSES", thirdPartyLicenses());
 if (values.tests === true) {
   rmSync("dist-test", { recursive: true, force: true });

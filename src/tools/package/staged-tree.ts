@@ -6,10 +6,9 @@ import {
   completionStep,
   NODE_UNITS,
   needrestartStep,
-  programFiles,
-  treeSteps,
 } from "../../cli/setup/install-steps.ts";
 import { launchCommand, unitText } from "../../cli/setup/launch-command.ts";
+import { programFiles, treeSteps } from "../../cli/setup/program-files.ts";
 import { describeProgram, manualPages } from "./manual-pages.ts";
 import type { Runtime } from "./runtime.ts";
 
@@ -45,12 +44,7 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
     return text(path, unitText(template, source, CURRENT, interpreter));
   };
   return [
-    ...programFiles(source, `${HOME}/program`).filter(
-      ({ path }) =>
-        !/\/program\/etc\/(?!reference\.yaml$|monitoring\/)|\/systemd\/.*\.(service|target|conf)$/.test(
-          path,
-        ),
-    ),
+    ...programFiles(source, `${HOME}/program`),
     { path: `${HOME}/program/bin/node`, mode: 0o755, content: runtime.binary },
     command("/usr/bin/paceline", "cli"),
     command("/usr/sbin/pacelined", "daemon"),
@@ -64,7 +58,7 @@ export function packagedFiles(source: string, runtime: Runtime, defaults: string
     ),
     ...treeSteps(join(source, "etc/ansible"), `${DOCS}/examples/ansible`),
     ...treeSteps(join(source, "etc"), DOCS)
-      .filter(({ path }) => !path.endsWith(".html") && !path.startsWith(`${DOCS}/ansible/`))
+      .filter(({ path }) => !path.startsWith(`${DOCS}/ansible/`))
       .map((file) => ({ ...file, path: `${DOCS}/examples/${basename(file.path)}` })),
     {
       path: `${DOCS}/LICENSE.node.gz`,

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { programFiles } from "../../cli/setup/install-steps.ts";
+import { installerFiles } from "../../cli/setup/program-files.ts";
 import { ROOT } from "../build/checkout.ts";
 import { XZ_LEVEL } from "./package-formats.ts";
 import { packageScript, runTool } from "./packaging-tools.ts";
@@ -10,7 +10,7 @@ import { type PackagedFile, writeTree } from "./staged-tree.ts";
 /** The contents of the tarball. `./paceline install` copies them into place. */
 export function tarballFiles(runtime: Runtime): PackagedFile[] {
   return [
-    ...programFiles(ROOT, ""),
+    ...installerFiles(ROOT, ""),
     { path: "/bin/node", mode: 0o755, content: runtime.binary },
     { path: "/bin/LICENSE", mode: 0o644, content: runtime.license },
     { path: "/paceline", mode: 0o755, content: Buffer.from(packageScript("launcher")) },
