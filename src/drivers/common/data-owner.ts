@@ -26,6 +26,7 @@ export interface UnixAccount {
 
 /** Looks a user up, and gives this process that user's supplementary groups. */
 export function joinAccount(user: string): UnixAccount {
+  requireSeteuid();
   try {
     const entry = runBlocking(["getent", "passwd", user]).toString();
     const [name = "", , uid, gid, , home = ""] = entry.split(":");
@@ -39,6 +40,17 @@ export function joinAccount(user: string): UnixAccount {
     throw new Error(`the user ${user} does not exist, or the agent does not run as root`, {
       cause,
     });
+  }
+}
+
+/** A Node.js that uses the distribution's libuv, as on Debian 13, may disable it (CVE-2024-22017). */
+function requireSeteuid(): void {
+  try {
+    process.seteuid!(process.geteuid!());
+  } catch {
+    throw new Error(
+      `${process.execPath} disables seteuid(), which database agents need: install paceline's package or tarball, which include Node.js`,
+    );
   }
 }
 
