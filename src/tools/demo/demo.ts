@@ -1,8 +1,10 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { errorText } from "../../core/error-text.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { ROOT } from "../build/checkout.ts";
 import { Lab } from "../lab/lab.ts";
-import { canMakeNamespaces, until } from "../lab/lab-commands.ts";
+import { canMakeNamespaces, isInstalled, until } from "../lab/lab-commands.ts";
 import type { LabNode } from "../lab/lab-node.ts";
 import { reexecInUserNamespace } from "./user-namespace.ts";
 import { type WebAnswer, WebClient } from "./web-watch.ts";
@@ -15,7 +17,7 @@ const VIP = "10.77.0.100";
 
 function definition(): string {
   const server = join(ROOT, "dist/tools/demo/web-server.js");
-  const name = "$(hostname -I 2>/dev/null | cut -d' ' -f1)";
+  const command = `exec ${shellWord(process.execPath)} ${shellWord(server)} ${VIP} 80`;
   return `cluster: demo
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 messaging: { key-file: KEYFILE }
@@ -26,7 +28,7 @@ resources:
   web-ip: { agent: vip, params: { ip: ${VIP}/24, nic: eth0 } }
   web-server:
     agent: service
-    params: { command: "exec ${process.execPath} ${server} ${VIP} 80 ${name}" }
+    params: { command: ${JSON.stringify(command)} }
     meta: { harmless-twice: true }
   web: { group: [web-ip, web-server] }
 `;
@@ -40,11 +42,21 @@ function heading(text: string): void {
   say(`\n\u001b[1m== ${text}\u001b[0m`);
 }
 
+/** Why the demo cannot use network namespaces. */
+function namespaceProblem(): string {
+  const missing = ["ip", "mount", "unshare"].filter((program) => !isInstalled(program));
+  if (missing.length === 0) return "This user cannot create network namespaces";
+  return `${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} not installed`;
+}
+
 async function main(): Promise<void> {
   if (!canMakeNamespaces()) {
     const code = await reexecInUserNamespace();
     if (code !== undefined) process.exit(code);
     const { loopbackDemo } = await import("./loopback-demo.ts");
+    say(
+      `${namespaceProblem()}, so this demo runs three daemons on loopback with a dummy resource.`,
+    );
     await loopbackDemo();
     return;
   }
@@ -171,4 +183,9 @@ function firstAnswer({ node, gapMs }: WebAnswer): string {
   return `the client hears from ${node}, after an outage of ${gapMs.toFixed(0)} ms`;
 }
 
-await main();
+try {
+  await main();
+} catch (error) {
+  process.stderr.write(`The demo failed: ${errorText(error)}\n`);
+  process.exit(1);
+}

@@ -10,13 +10,10 @@ import { nodeFlagsOf } from "../node-flags.ts";
 const NAMES = ["node1", "node2", "node3"];
 
 /**
- * The fallback for users who cannot create namespaces: three daemons on loopback and a dummy
+ * The fallback for machines without network namespaces: three daemons on loopback and a dummy
  * resource. The daemon that runs it is killed, and another takes over.
  */
 export async function loopbackDemo(): Promise<void> {
-  process.stdout.write(
-    "Neither root nor user namespaces are available, so this demo runs three daemons on loopback with a dummy resource.\n",
-  );
   const { path: directory } = scratchDirectory("paceline-demo");
   const daemons = new Map<string, ChildProcess>();
   writeFileSync(join(directory, "key"), `1:${"5a".repeat(32)}\n`, { mode: 0o600 });

@@ -1,19 +1,26 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, statSync } from "node:fs";
+import { delimiter, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { spawnBound } from "./at-end.ts";
 import { allPids, tryKill } from "./process-tree.ts";
 
-/** Whether this process may make network namespaces. */
+/** A shell command that succeeds if everything that a lab does to the system works here. */
+export const LAB_PROBE = `set -e; name=pcl$$probe
+  ip netns add $name; trap 'ip netns del $name' EXIT
+  ip -n $name link add br0 type bridge
+  ip -n $name link add port master br0 type veth peer name eth0
+  ip netns exec $name unshare --mount mount --bind /etc/hosts /etc/hosts`;
+
+/** Whether this process can make the network namespaces and mounts of a lab. */
 export function canMakeNamespaces(): boolean {
-  const name = `pcl${process.pid}probe`;
-  try {
-    execFileSync("ip", ["netns", "add", name], { stdio: "ignore" });
-    execFileSync("ip", ["netns", "del", name], { stdio: "ignore" });
-    return true;
-  } catch {
-    return false;
-  }
+  return spawnSync("sh", ["-c", LAB_PROBE], { stdio: "ignore" }).status === 0;
+}
+
+/** Whether a program exists, given its absolute path or its name in PATH. */
+export function isInstalled(name: string): boolean {
+  const directories = (process.env["PATH"] ?? "").split(delimiter);
+  return directories.some((directory) => existsSync(resolve(directory, name)));
 }
 
 /** Polls until `ask` returns a result; throws after the timeout. */
