@@ -1,7 +1,8 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import type { CliProcess } from "../src/cli/common/cli-context.ts";
+import { runCli } from "../src/cli/run-cli.ts";
 import { loadDefinition } from "../src/config/load-definition.ts";
 import { commandLines, fenced } from "./support/manual-blocks.ts";
 
@@ -10,6 +11,15 @@ const MANIFEST = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8")) as
   scripts: Record<string, string>;
 };
 const MANUAL = readdirSync(join(ROOT, "src/manual")).map((file) => `src/manual/${file}`);
+
+async function helpOf(verbs: readonly string[]): Promise<string> {
+  let text = "";
+  const out = (part: string): void => {
+    text += part;
+  };
+  await runCli([...verbs, "--help"], { env: {}, out, err: out } as unknown as CliProcess);
+  return text;
+}
 
 describe.each(["README.md", ...MANUAL])("%s", (page) => {
   const text = readFileSync(join(ROOT, page), "utf8");
@@ -26,7 +36,7 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
     });
 
   if (commands.length > 0)
-    test("every command and option exists", () => {
+    test("every command and option exists", async () => {
       for (const line of commands) {
         const [, ...words] = line.replace(/^paceline -f \S+/, "paceline").split(/\s+/);
         const groups =
@@ -36,17 +46,15 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
         const isGroup = groups.includes(words[0]!);
         const isNested = /^(resource (group|op)|stonith level) /.test(words.join(" "));
         const verbs = words.slice(0, 1 + Number(isGroup) + Number(isNested));
-        const program = join(ROOT, "dist/cli/main.js");
-        const help = execFileSync(process.execPath, [program, ...verbs, "--help"], {
-          encoding: "utf8",
-        });
+        const help = await helpOf(verbs);
         expect(help).toContain(`Usage: paceline ${verbs.join(" ")}`);
         for (const option of line.match(/--[a-z-]+/g) ?? []) expect(help).toContain(option);
       }
     });
 
   test("every link to a section finds its heading", () => {
-    for (const [link, file, anchor] of text.matchAll(/\]\(([^)#:]*)#([^)]+)\)/g)) {
+    const links = [...text.matchAll(/\]\(([^)#:]*)#([^)]+)\)/g)];
+    const broken = links.filter(([, file, anchor = ""]) => {
       const target = file ? readFileSync(join(ROOT, dirname(page), file), "utf8") : text;
       const anchors = [...target.matchAll(/^#+ (.+)$/gm)].map(([, title = ""]) =>
         title
@@ -54,8 +62,9 @@ describe.each(["README.md", ...MANUAL])("%s", (page) => {
           .replace(/[^\w -]/g, "")
           .replaceAll(" ", "-"),
       );
-      expect(anchors, link).toContain(anchor);
-    }
+      return !anchors.includes(anchor);
+    });
+    expect(broken.map(([link]) => link)).toEqual([]);
   });
 
   test("every npm script, file and page that it names exists", () => {

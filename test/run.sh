@@ -11,7 +11,7 @@ if [ "$what" = bench ] && [ ! -f "test/bench/$1/run.ts" ]; then
 	for program in test/bench/*/run.ts; do echo "  $(basename "$(dirname "$program")")" >&2; done
 	exit 2
 fi
-if [ "$what" = unit ]; then src/tools/setup.sh; else src/tools/build.sh --tests; fi
+src/tools/build.sh --tests
 echo "Node.js $(node --version)" >&2
 case $what in
 bench)

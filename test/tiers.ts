@@ -10,25 +10,38 @@ export const SUITES = {
     "package/{lifecycle,rpm-install}",
     "sim/seeds-fresh",
   ],
-  /** A cross-section of the tests with real daemons. */
-  smoke: ["netns/{daemon-cluster,fencing}"],
-  /** Real daemons in network namespaces and containers. */
-  cluster: ["{netns,demo}/*", "package/deb-install"],
-  /** Long computations: all fixed seeds, comparisons with Pacemaker, installations by npm. */
+  /** The installed packages, on machines with systemd and nothing else. */
+  acceptance: ["acceptance/*"],
+  /** A cross-section of the tests with real daemons. Those on loopback need no privileges. */
+  smoke: ["netns/daemon-cluster", "demo/loopback"],
+  /** Real daemons in network namespaces and containers, earlier releases, and tests that wait for timeouts. */
+  cluster: [
+    "{netns,demo}/*",
+    "package/deb-install",
+    "daemon/{release,detector}-compatibility",
+    "io/{fence-agents,frozen-helper,network-trial}",
+    // It turns off V8's optimizers, so it must not share a process.
+    "policy/plan-work",
+  ],
+  /** A cross-section of the simulator: one seed of each profile, its own checks, and basic scenarios. */
+  simulation: [
+    "sim/seeds-first-*",
+    "sim/{checkers,confirmations,even-splits,event-queue,failback,fenced-once,truthful-status}",
+    "sim/simulated-{lost-quorum,parts,retry,two-nodes}",
+  ],
+  /** Long computations: the other scenarios and seeds of the simulator, comparisons with Pacemaker. */
   exhaustive: [
-    "sim/{seeds-odd,seeds-even,grace-invariants,largest-cluster}",
+    "sim/**/*",
     "{conformance,differential}/*",
     "interop/{import-round-trip,imported-fencing}",
-    "policy/plan-work",
-    "package/npm-install",
   ],
-  /** Whole clusters on virtual time: scenarios, regression seeds and three seeds per profile. */
-  simulation: ["sim/**/*"],
-  /** Tests that use the build, processes, sockets or root. */
+  /** Tests that use processes, sockets, root, or programs and data that a machine may lack. */
   process: [
     "{agents,bench,cli,daemon,io,package,tools}/**/*",
+    "core/posix-pattern",
+    "drivers/data-owner",
+    "interop/{cib-check,cib-forms}",
     "monitoring/ready-made",
-    "readme",
     // These turn off V8's optimizers for their process.
     "controller/timeline-work",
     "transition/runner-growth",
@@ -39,19 +52,22 @@ export const SUITES = {
 
 export type SuiteName = keyof typeof SUITES;
 
-const QUICK: SuiteName[] = ["unit", "simulation", "process", "smoke"];
-const FULL: SuiteName[] = [...QUICK, "exhaustive", "cluster"];
+/** These need nothing but Node.js, so CI runs them only on a minimal system. */
+export const SELF_CONTAINED: readonly SuiteName[] = ["unit", "simulation"];
 
-/** These do not depend on the version of Node.js, and their files can share a process. */
-export const PURE_SUITES: readonly SuiteName[] = ["unit", "simulation"];
+/** The files of these suites can share a process. */
+export const SHARING_SUITES: readonly SuiteName[] = [...SELF_CONTAINED, "exhaustive"];
+
+const QUICK: SuiteName[] = [...SELF_CONTAINED, "process", "smoke"];
+const FULL: SuiteName[] = [...QUICK, "exhaustive", "cluster", "acceptance"];
 
 /** The suites of each tier, in the order in which they run. */
 export const TIERS: Readonly<Record<string, readonly SuiteName[]>> = {
   unit: ["unit"],
   quick: QUICK,
   full: FULL,
-  /** For CI, which has run the quick tier on the oldest Node.js. */
-  rest: FULL.filter((suite) => !PURE_SUITES.includes(suite)),
+  /** For CI, which has run the quick tier on a fresh machine. */
+  rest: FULL.filter((suite) => !SELF_CONTAINED.includes(suite)),
   release: ["release"],
   machines: ["machines"],
   all: [...FULL, "release"],

@@ -11,11 +11,13 @@ import {
 import { tmpdir } from "node:os";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { shellWord } from "../../src/core/shell-word.ts";
 import { identify, RuntimeFiles } from "../../src/drivers/common/runtime-files.ts";
 import { killGroup } from "../../src/io/process/process-group.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 
-const DRIVER = `import("${ROOT}/dist/drivers/common/agent-calls.js").then(({ serveCalls }) =>
+const DRIVER = `import(${JSON.stringify(`${ROOT}/dist/drivers/common/agent-calls.js`)}).then(({ serveCalls }) =>
   serveCalls(async ({ action, args, env }) => {
     if (action === "crash") setImmediate(() => { throw new Error("broken"); });
     if (action === "echo") return { code: 3, reason: args[0] + env.WORD };
@@ -25,7 +27,7 @@ const DRIVER = `import("${ROOT}/dist/drivers/common/agent-calls.js").then(({ ser
   }));`;
 
 const AGENT = `OCF_ERR_GENERIC=1
-  . ${ROOT}/agents/lib/runtime-processes; . ${ROOT}/agents/lib/bash/driver-client
+  . ${shellWord(ROOT)}/agents/lib/runtime-processes; . ${shellWord(ROOT)}/agents/lib/bash/driver-client
   fail() { echo "$2" >&2; exit "$1"; }
   code=0; "$@"; finish`;
 
@@ -99,3 +101,27 @@ test("a driver that keeps crashing fails the action with its error", async () =>
     stderr: "the agent's driver keeps exiting: Error: broken\n",
   });
 });
+
+test.each(["postgresql", "mysql", "redis"])(
+  "the %s agent and its driver name a Node.js that disables seteuid",
+  async (agent) => {
+    const { path, remove } = scratchDirectory("paceline-seteuid");
+    onTestFinished(remove);
+    // Debian 13's Node.js throws this error.
+    const refusal = "seteuid() disabled: io_uring may be enabled. See CVE-2024-22017.";
+    writeFileSync(`${path}/no.cjs`, `process.seteuid = () => { throw new Error("${refusal}"); };`);
+    const env = { ...process.env, NODE_OPTIONS: `--require ${path}/no.cjs`, HA_RSCTMP: path };
+    const failure = (file: string, word: string) =>
+      promisify(execFile)(file, [word], { env }).catch((error) => error);
+    const stderr = expect.stringMatching(
+      /node disables seteuid\(\), .*: install paceline's package/,
+    );
+    expect(await failure(`${ROOT}/agents/${agent}`, "validate-all")).toMatchObject({
+      code: 5,
+      stderr,
+    });
+    expect(
+      await failure(process.execPath, `${ROOT}/dist/bundle/${agent}-driver.cjs`),
+    ).toMatchObject({ stderr });
+  },
+);

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { shellWord } from "../../src/core/shell-word.ts";
 import { readProc } from "../../src/io/process/proc-files.ts";
 import { Sandbox, until } from "./sandbox.ts";
 
@@ -21,7 +22,7 @@ function cluster({ quorum = true, managed = true, nodes = ["node1"], policy = "s
 }
 
 function act(action: string, params: Record<string, string> = {}) {
-  const provider = `${join(import.meta.dirname, "../support/file-provider.sh")} ${box.dir}`;
+  const provider = `${shellWord(join(import.meta.dirname, "../support/file-provider.sh"))} ${box.dir}`;
   return box.action("provider-address", action, {
     PATH: `${path("bin")}:/usr/bin:/bin`,
     CRM_meta_on_node: "node1",

@@ -112,6 +112,14 @@ export function ip(args: string): string {
   return stdout;
 }
 
+/** Sets a kernel parameter of a namespace, given as NAME=VALUE. */
+export function sysctl(namespace: string, setting: string): void {
+  const [name = "", value] = setting.split("=");
+  const command = `echo ${value} >/proc/sys/${name.replaceAll(".", "/")}`;
+  const { rc, stderr } = run(["ip", "netns", "exec", namespace, "sh", "-c", command], process.env);
+  if (rc !== 0) throw new Error(`${command}: ${stderr}`);
+}
+
 function run(command: string[], env: NodeJS.ProcessEnv): ActionResult {
   const [program, ...args] = command;
   const done = spawnSync(program!, args, { env, encoding: "utf8", timeout: 20_000 });

@@ -1,9 +1,10 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { shellWord } from "../../src/core/shell-word.ts";
 import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { processStat } from "../../src/io/process/proc-files.ts";
-import { lacks, optional, ROOT_USER } from "../support/prerequisites.ts";
+import { ability, lacks, optional } from "../support/prerequisites.ts";
 import { Sandbox, until } from "./sandbox.ts";
 
 let sandbox: Sandbox;
@@ -135,8 +136,8 @@ describe("service, a plain command", () => {
     expect(result.stderr).toContain("ended right after its start");
   });
 
-  test.skipIf(lacks(ROOT_USER))(
-    "one that goes into the background is told to stay, and does not go on unseen",
+  test.skipIf(lacks(ability("UTS namespaces (root)", "unshare --uts true"), "find"))(
+    "a command that goes into the background is ended, and the start fails",
     async () => {
       const own = join(sandbox.dir, "pid");
       const command = `setsid sh -c 'echo $$ >${own}; exec sleep 74.25' & sleep 0.1`;
@@ -221,7 +222,10 @@ describe("bridges", () => {
     const runner = join(sandbox.dir, "runner");
     const quoted = args.map((each) => `'${each}'`).join(" ");
     const prefix = path === "" ? "" : `PATH=${path}:$PATH\n`;
-    writeFileSync(runner, `#!/bin/sh\n${prefix}exec ${OWN_AGENT_DIR}/lib/${name} ${quoted}\n`);
+    writeFileSync(
+      runner,
+      `#!/bin/sh\n${prefix}exec ${shellWord(OWN_AGENT_DIR)}/lib/${name} ${quoted}\n`,
+    );
     chmodSync(runner, 0o755);
     return sandbox.action(`../../../../../../../../..${runner}`, "", {}).rc;
   }

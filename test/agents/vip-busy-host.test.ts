@@ -4,7 +4,7 @@ import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { standInIp } from "./sandbox.ts";
 import { VipLab } from "./vip-lab.ts";
 
-describe.skipIf(lacks(NAMESPACES))("another program changes addresses all the time", () => {
+describe.skipIf(lacks(NAMESPACES, "perl"))("another program changes addresses all the time", () => {
   const lab = new VipLab(true);
 
   /** The kernel lists addresses of a narrower scope first, so each of these shifts all others. */

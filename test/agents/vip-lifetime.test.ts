@@ -37,7 +37,7 @@ describe.skipIf(lacks(NAMESPACES)).each(WAYS)("a start %s", (_way, isQuick) => {
   });
 });
 
-describe.skipIf(lacks(NAMESPACES))("a renewal", () => {
+describe.skipIf(lacks(NAMESPACES, "perl"))("a renewal", () => {
   const lab = new VipLab(true);
   const renew = async (more = {}) => {
     const env = lab.sandbox.environment({ ...PARAMS, ...more, PACELINE_ADDRESS_LIFETIME: "3000" });

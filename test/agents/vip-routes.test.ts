@@ -68,11 +68,16 @@ describe.skipIf(lacks(NAMESPACES)).each(WAYS)("routes, rules and labels, %s", (_
     ["from 10.9.0.100 table 100", "from 10.9.0.100 table 100 protocol static"],
     ["from 10.9.0.100", "from 10.9.0.100 table 100"],
     ["fwmark 1 table 100", "not fwmark 1 table 100"],
-    ["fwmark 16/255 ipproto tcp dport 80 table 100", "fwmark 16 table 100"],
     ["to 10.8.0.0/16 blackhole", "to 10.8.0.0/16 prohibit"],
     ["table main suppress_prefixlength 0", "table main suppress_prefixlength 8"],
     ["from fd09:0::100/128 table 100 protocol 4", "table 100"],
-  ])("the rule %s is added once and removed, beside the host's own rule %s", async (rule, own) => {
+  ])("the rule %s is added once and removed, beside the host's own rule %s", addAndRemove);
+
+  test.skipIf(lacks("/etc/protocols"))("a rule can name a protocol and a port", async () => {
+    await addAndRemove("fwmark 16/255 ipproto tcp dport 80 table 100", "fwmark 16 table 100");
+  });
+
+  async function addAndRemove(rule: string, own: string): Promise<void> {
     ip(`-n ${lab.here} rule add ${own}`);
     const before = rules();
     const params = { ...ADDRESSES, rules: rule };
@@ -80,7 +85,7 @@ describe.skipIf(lacks(NAMESPACES)).each(WAYS)("routes, rules and labels, %s", (_
     expect(rules()).toHaveLength(before.length + 1);
     expect([await act("stop", params), await act("stop", params)]).toEqual([0, 0]);
     expect(rules()).toEqual(before);
-  });
+  }
 
   test("a stop removes every copy of a rule that an earlier release added", async () => {
     const before = rules();

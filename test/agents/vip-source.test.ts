@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { QuickVip } from "../../src/io/addresses/quick-vip.ts";
 import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { ip } from "./sandbox.ts";
+import { ip, sysctl } from "./sandbox.ts";
 import { VipLab, WAYS } from "./vip-lab.ts";
 
 const PARAMS = {
@@ -17,8 +17,7 @@ const YIELD = { ...PARAMS, CRM_meta_announce: "yield" };
 
 /** Adds the virtual address before the host's own, on an interface that promotes no secondary addresses. */
 function displace({ here }: VipLab, virtual = PARAMS.ip, own = "10.9.0.1/24"): void {
-  for (const nic of ["all", "eth0"])
-    ip(`netns exec ${here} sysctl net.ipv4.conf.${nic}.promote_secondaries=0`);
+  for (const nic of ["all", "eth0"]) sysctl(here, `net.ipv4.conf.${nic}.promote_secondaries=0`);
   ip(`-n ${here} -4 addr flush dev eth0`);
   for (const address of [virtual, own]) ip(`-n ${here} addr add ${address} dev eth0`);
   ip(`-n ${here} route add default via 10.9.0.2 dev eth0 onlink`);

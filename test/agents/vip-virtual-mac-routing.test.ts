@@ -13,7 +13,7 @@ const PARAMS = {
 const FILTER =
   "table inet strict { chain early { type filter hook prerouting priority 10; icmpv6 type nd-neighbor-solicit accept; fib saddr . mark . iif oif missing drop; }; }";
 
-describe.skipIf(lacks(NAMESPACES, "ping", "nft"))(
+describe.skipIf(lacks(NAMESPACES, "ping", "nft", "sysctl"))(
   "a virtual MAC address behind a strict reverse path filter",
   { timeout: 30_000 },
   () => {

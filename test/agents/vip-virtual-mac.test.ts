@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { ip } from "./sandbox.ts";
+import { ip, sysctl } from "./sandbox.ts";
 import { VipLab } from "./vip-lab.ts";
 
 const MAC = "00:00:5e:00:01:33";
@@ -16,7 +16,7 @@ describe.skipIf(lacks(NAMESPACES, "ping"))("vip with a virtual MAC address", () 
   };
 
   test("only its addresses resolve to it, even with strict reverse path filtering", async () => {
-    ip(`netns exec ${lab.here} sysctl net.ipv4.conf.all.rp_filter=1`);
+    sysctl(lab.here, "net.ipv4.conf.all.rp_filter=1");
     expect(await lab.act("monitor", PARAMS)).toBe(7);
     for (const action of ["validate-all", "start", "start", "monitor"])
       expect(await lab.run(action, PARAMS)).toMatchObject({ rc: 0, stderr: "" });

@@ -37,7 +37,7 @@ describe.skipIf(lacks("ip"))("parameters", () => {
   });
 });
 
-describe.skipIf(lacks(NAMESPACES)).each(WAYS)("with real addresses, %s", (_, isQuick) => {
+describe.skipIf(lacks(NAMESPACES, "perl")).each(WAYS)("with real addresses, %s", (_, isQuick) => {
   const lab = new VipLab(isQuick);
   const { act, run } = lab;
 
@@ -93,27 +93,34 @@ describe.skipIf(lacks(NAMESPACES)).each(WAYS)("with real addresses, %s", (_, isQ
     expect(await until(learned)).toBe(true);
   });
 
-  test("an IPv6 address is no source of the host's own connections, and serves all the same", async () => {
-    await act("start", { ip: "fd09::100/64", nic: "eth0" });
-    const shown = ip(`-n ${lab.here} -6 addr show dev eth0 to fd09::100`);
-    expect(shown).toMatch(/deprecated/);
-    expect(ip(`-n ${lab.here} -6 route get fd09::2`)).toContain(" src fd09::1 ");
-    expect(ip(`netns exec ${lab.there} ping -6 -c 1 -W 2 fd09::100`)).toContain(" 0% packet loss");
-  });
+  test.skipIf(lacks("ping"))(
+    "an IPv6 address answers, but is not the source of the host's own connections",
+    async () => {
+      await act("start", { ip: "fd09::100/64", nic: "eth0" });
+      const shown = ip(`-n ${lab.here} -6 addr show dev eth0 to fd09::100`);
+      expect(shown).toMatch(/deprecated/);
+      expect(ip(`-n ${lab.here} -6 route get fd09::2`)).toContain(" src fd09::1 ");
+      expect(ip(`netns exec ${lab.there} ping -6 -c 1 -W 2 fd09::100`)).toContain(
+        " 0% packet loss",
+      );
+    },
+  );
 
-  test("Habets' arping, of another tongue, announces too and finds no duplicate", async () => {
-    const bin = pathWith(join(lab.sandbox.dir, "bin"), [
-      "ip",
-      "sh",
-      "grep",
-      "sleep",
-      "rm",
-      "mkdir",
-      "ping",
-    ]);
-    // As its version 2.23 does with these words; what is to be sent is sent by the one of iputils.
-    const real = spawnSync("sh", ["-c", "command -v arping"], { encoding: "utf8" }).stdout.trim();
-    const stub = `#!/bin/sh
+  test.skipIf(lacks("ping", "arping"))(
+    "with the syntax of Habets' arping, it announces and finds no duplicate",
+    async () => {
+      const bin = pathWith(join(lab.sandbox.dir, "bin"), [
+        "ip",
+        "sh",
+        "grep",
+        "sleep",
+        "rm",
+        "mkdir",
+        "ping",
+      ]);
+      // As its version 2.23 does with these words; what is to be sent is sent by the one of iputils.
+      const real = spawnSync("sh", ["-c", "command -v arping"], { encoding: "utf8" }).stdout.trim();
+      const stub = `#!/bin/sh
 case "$*" in
 *-s\\ 10.*) echo "arping: Weird MAC addr" >&2; exit 1 ;;
 -D*) echo ". 100% packet loss (0 extra)"; exit 1 ;;
@@ -123,14 +130,15 @@ while [ $# -gt 1 ]; do [ "$1" = -i ] && nic=$2; shift; done
 ${real} -q -U -c 1 -w 1 -I "$nic" -s "$1" "$1"
 exit 1
 `;
-    writeFileSync(join(bin, "arping"), stub, { mode: 0o755 });
-    const params = { ip: "10.9.0.100/24", nic: "eth0", duplicate_check: "before", PATH: bin };
-    ip(`-n ${lab.there} neigh replace 10.9.0.100 lladdr 02:00:00:00:00:01 dev eth1 nud stale`);
-    expect(await act("start", params)).toBe(0);
-    const mac = ip(`-n ${lab.here} -o link show dev eth0`).match(/link\/ether (\S+)/)?.[1];
-    const learned = () => ip(`-n ${lab.there} neigh show 10.9.0.100`).includes(mac!);
-    expect(await until(learned)).toBe(true);
-  });
+      writeFileSync(join(bin, "arping"), stub, { mode: 0o755 });
+      const params = { ip: "10.9.0.100/24", nic: "eth0", duplicate_check: "before", PATH: bin };
+      ip(`-n ${lab.there} neigh replace 10.9.0.100 lladdr 02:00:00:00:00:01 dev eth1 nud stale`);
+      expect(await act("start", params)).toBe(0);
+      const mac = ip(`-n ${lab.here} -o link show dev eth0`).match(/link\/ether (\S+)/)?.[1];
+      const learned = () => ip(`-n ${lab.there} neigh show 10.9.0.100`).includes(mac!);
+      expect(await until(learned)).toBe(true);
+    },
+  );
 
   test("announce repeats it where the address is up, and only there", async () => {
     const params = { ip: "10.9.0.100/24", nic: "eth0", announce_count: "1" };
@@ -219,8 +227,8 @@ exit 1
     },
   );
 
-  test.each(versions)(
-    "without a tool to ask with it is looked for as a neighbour: %s",
+  test.skipIf(lacks("ping")).each(versions)(
+    "without arping or ndisc6, ping looks for a duplicate: %s",
     async (_, address, how) => {
       const params = { ip: address, nic: "eth0", duplicate_check: "before" };
       const PATH = pathWith(join(lab.sandbox.dir, "with-ping"), [

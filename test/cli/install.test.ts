@@ -241,7 +241,7 @@ describe("the service", () => {
     expect(unit).toContain(
       `\nExecStart=${process.execPath} ${flags} /opt/ha/lib/paceline/dist/daemon/main.js $PACELINE_OPTIONS\n`,
     );
-    expect(unit).not.toContain("/usr/local");
+    expect(unit.replaceAll(process.execPath, "node")).not.toContain("/usr/local");
   });
 
   /** The lines of a unit of this package. */

@@ -70,8 +70,10 @@ describe("reading", () => {
           bench.hear("a", "c");
           for (const [from, value] of all) {
             const body = parseRaftMessage(JSON.parse(JSON.stringify(value)));
-            if (body !== undefined) bench.step({ kind: "message", from, incarnation: 1, body });
-            bench.sync();
+            expect(() => {
+              if (body !== undefined) bench.step({ kind: "message", from, incarnation: 1, body });
+              bench.sync();
+            }).not.toThrow();
           }
         },
       ),

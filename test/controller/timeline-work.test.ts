@@ -17,7 +17,7 @@ function workAfter(takeovers: number): number {
     timeline.newest();
   };
   for (let i = 0; i < takeovers; i++) takeOver(i);
-  return workOf("/src/controller/reports/", () => takeOver(takeovers));
+  return workOf("controller/timeline", () => takeOver(takeovers));
 }
 
 test("a takeover costs no more after a thousand others", () => {

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { compilePattern } from "../../src/core/posix-pattern.ts";
 import { SeededRandom } from "../../src/core/random.ts";
+import { GLIBC, lacks } from "../support/prerequisites.ts";
 
 function match(pattern: string, text: string): readonly (string | undefined)[] | undefined {
   const compiled = compilePattern(pattern);
@@ -89,18 +90,21 @@ function bashVerdicts(patterns: readonly string[]): readonly string[] {
   return spawnSync("bash", ["-c", script], { input, encoding: "utf8", env }).stdout.split("\n");
 }
 
-test("random patterns match what they match for regcomp(3), or are refused by both", () => {
-  const random = new SeededRandom(1);
-  // What POSIX leaves open and glibc takes for the letter itself is refused here.
-  const patterns = Array.from({ length: 2000 }, () => randomPattern(random)).filter(
-    (each) => !/\\[a0-9]/.test(each.replaceAll("\\1", "")),
-  );
-  const theirs = bashVerdicts(patterns);
-  const ours = patterns.map((pattern) => {
-    const compiled = compilePattern(pattern);
-    if ("problem" in compiled) return "2".repeat(TEXTS.length);
-    return TEXTS.map((text) => (compiled.expression.test(text) ? "0" : "1")).join("");
-  });
-  const different = patterns.filter((_, i) => ours[i] !== theirs[i]);
-  expect(different).toEqual([]);
-});
+test.skipIf(lacks("bash", GLIBC))(
+  "random patterns match what they match for regcomp(3), or are refused by both",
+  () => {
+    const random = new SeededRandom(1);
+    // What POSIX leaves open and glibc takes for the letter itself is refused here.
+    const patterns = Array.from({ length: 2000 }, () => randomPattern(random)).filter(
+      (each) => !/\\[a0-9]/.test(each.replaceAll("\\1", "")),
+    );
+    const theirs = bashVerdicts(patterns);
+    const ours = patterns.map((pattern) => {
+      const compiled = compilePattern(pattern);
+      if ("problem" in compiled) return "2".repeat(TEXTS.length);
+      return TEXTS.map((text) => (compiled.expression.test(text) ? "0" : "1")).join("");
+    });
+    const different = patterns.filter((_, i) => ours[i] !== theirs[i]);
+    expect(different).toEqual([]);
+  },
+);

@@ -20,6 +20,7 @@ import type { Diagnostic } from "../../src/model/definition/diagnostic.ts";
 import type { ControlReply } from "../../src/model/reports/control.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NOW, report } from "../cli/report-fixture.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 let dir: string;
 let file: DefinitionFile;
@@ -49,19 +50,24 @@ test("a file that was edited and not applied shows in the status", () => {
   expect(differs()).toBe(true);
 });
 
-test("the file stays where its link leads, and its owner's", () => {
+test("a linked file is replaced at its target, and keeps its mode", () => {
   const place = join(dir, "in-git.yaml");
   writeFileSync(place, "cluster: a\n", { mode: 0o640 });
-  const isRoot = process.getuid?.() === 0;
-  if (isRoot) chownSync(place, 12, 34);
   symlinkSync("in-git.yaml", file.path);
   file.replace("cluster: a\n", "now");
   file.replace("cluster: b\n", "now");
   expect(lstatSync(file.path).isSymbolicLink()).toBe(true);
   expect(readFileSync(place, "utf8")).toBe("cluster: b\n");
-  const { mode, uid, gid } = statSync(place);
-  expect(mode & 0o777).toBe(0o640);
-  if (isRoot) expect([uid, gid]).toEqual([12, 34]);
+  expect(statSync(place).mode & 0o777).toBe(0o640);
+});
+
+test.skipIf(lacks(ROOT_USER))("a replaced file keeps its owner", () => {
+  writeFileSync(file.path, "cluster: a\n");
+  chownSync(file.path, 12, 34);
+  file.replace("cluster: a\n", "now");
+  file.replace("cluster: b\n", "now");
+  expect(readFileSync(file.path, "utf8")).toBe("cluster: b\n");
+  expect(statSync(file.path)).toMatchObject({ uid: 12, gid: 34 });
 });
 
 test("a switch that forgets the group for many is one warning", () => {

@@ -149,7 +149,7 @@ describe.skipIf(lacks(GIT_HISTORY)).each(EARLIER_RELEASES)(
       const stop = ["resource", "stop", "app", "--reason", "new disk"];
       expect(await paceline(earlier.command, ...stop)).toMatchObject({ code: 0 });
       const history = await paceline(earlier.command, "config", "history", "--json");
-      const before = await formerStatus(true);
+      const before = await until("it is quorate", () => formerStatus(true));
       expect(before?.overrides).toMatchObject([{ reason: "new disk" }]);
 
       for (const program of [NOW.daemon, earlier.daemon]) {
@@ -159,7 +159,7 @@ describe.skipIf(lacks(GIT_HISTORY)).each(EARLIER_RELEASES)(
           const found = await paceline(command, "config", "history", "--json");
           expect(JSON.parse(found.stdout)).toEqual(JSON.parse(history.stdout));
         }
-        const after = await formerStatus(true);
+        const after = await until("it is quorate", () => formerStatus(true));
         expect(after?.overrides).toEqual(before?.overrides);
         const fields = Object.keys(after ?? {});
         expect(Object.keys(before ?? {}).filter((field) => !fields.includes(field))).toEqual([]);

@@ -14,6 +14,7 @@ import { type CheckingHost, checkSetups } from "../../src/daemon/resource-checke
 import { AGENT_PATHS } from "../../src/io/agents/agent-lookup.ts";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import type { ResourceSetup } from "../../src/model/agents/resource-check.ts";
+import { lacks } from "../support/prerequisites.ts";
 
 const META_DATA = `<resource-agent name="app"><parameters>
 <parameter name="device" required="1"><content type="string"/></parameter>
@@ -56,13 +57,17 @@ test.each<[string, Partial<ResourceSetup>, string[]]>([
     ["AGENT_MISSING"],
   ],
   ["a missing init script", { agent: { class: "lsb", type: "no-such" } }, ["AGENT_MISSING"]],
-  ["a missing interface", { nic: "eht0" }, ["INTERFACE_MISSING"]],
   ["a missing secret", { params: { "password-file": "/no/such" } }, ["FILE_MISSING"]],
   ["a mistyped parameter", { params: { devcie: "a" } }, ["UNKNOWN_PARAM", "MISSING_PARAM"]],
   ["an empty parameter", { params: { device: "" } }, ["MISSING_PARAM"]],
 ])("reports %s", async (_, change, codes) => {
   const [check] = await checkSetups(host(), [{ ...install("exit 0"), ...change }]);
   expect(check?.problems.map(({ code }) => code)).toEqual(codes);
+});
+
+test.skipIf(lacks("ip"))("reports a missing interface", async () => {
+  const [check] = await checkSetups(host(), [{ ...install("exit 0"), nic: "eht0" }]);
+  expect(check?.problems.map(({ code }) => code)).toEqual(["INTERFACE_MISSING"]);
 });
 
 test.each([

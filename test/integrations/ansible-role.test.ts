@@ -8,8 +8,9 @@ import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import { nameOf } from "../../src/tools/lab/process-tree.ts";
 import { BootedContainer } from "../support/booted-container.ts";
+import { builtPackage } from "../support/built-package.ts";
+import { debianRoot } from "../support/debian-root.ts";
 import { CONTAINERS, lacks } from "../support/prerequisites.ts";
-import { builtPackage } from "./built-package.ts";
 
 const SECRET = "7c".repeat(32);
 const PASSWORD = "hidden-from-logs";
@@ -26,13 +27,6 @@ let lab: Lab;
 let machines: BootedContainer[] = [];
 /** The variables of the previous run are the defaults of the next. */
 const variables: Record<string, string | number> = {};
-
-function debianTree(): string {
-  const tree = join(lab.directory, "debian");
-  const packages = "--include=systemd,systemd-sysv,dbus,iproute2,procps,python3";
-  execFileSync("mmdebstrap", ["--variant=apt", packages, "bookworm", tree], { stdio: "pipe" });
-  return tree;
-}
 
 /** Repacks the current package with a higher version, and with a further command at the end of its installation. */
 function laterPackage(command: string): string {
@@ -83,7 +77,7 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", "ansible-playbook"))(
   () => {
     beforeAll(async () => {
       lab = new Lab({ nodes: ["node1", "node2"], definition: "" });
-      const tree = process.env["PACELINE_DEBIAN_TREE"] ?? debianTree();
+      const tree = debianRoot("systemd systemd-sysv dbus iproute2 procps python3");
       variables["paceline_package"] = builtPackage("deb", lab.directory);
       machines = lab.nodes.map(
         ({ name, namespace }) => new BootedContainer(name, { tree, namespace }),

@@ -6,9 +6,9 @@ import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { builtPackage } from "../support/built-package.ts";
 import { fenced } from "../support/manual-blocks.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { builtPackage } from "./built-package.ts";
 
 const ADDRESSES = ["10.77.0.100", "fd77::100"];
 const DEFINITION = `cluster: edge

@@ -168,18 +168,15 @@ describe.each([
       process.kill(pid, "SIGKILL");
     });
 
-    test.skipIf(lacks("pgrep"))(
-      "hangs, its children too, deaf to SIGTERM: all of them are killed",
-      async () => {
-        const body = "#!/bin/sh\ntrap '' TERM\nsleep 72.25 &\nsleep 72.25\n";
-        const outcome = await lab.run(lab.command(lab.agent("hangs", body), { timeoutMs: 200 }));
-        expect(outcome).toMatchObject({ reason: "timeout", rc: undefined });
-        expect(outcome.message).toBe("did not end within 200 ms and was killed");
-        await lab.isGone("72.25");
-      },
-    );
+    test("hangs, its children too, deaf to SIGTERM: all of them are killed", async () => {
+      const body = "#!/bin/sh\ntrap '' TERM\nsleep 72.25 &\nsleep 72.25\n";
+      const outcome = await lab.run(lab.command(lab.agent("hangs", body), { timeoutMs: 200 }));
+      expect(outcome).toMatchObject({ reason: "timeout", rc: undefined });
+      expect(outcome.message).toBe("did not end within 200 ms and was killed");
+      await lab.isGone("72.25");
+    });
 
-    test.skipIf(lacks("pgrep"))("is killed on request", async () => {
+    test("is killed on request", async () => {
       const trial = await lab.begin(lab.command(lab.agent("long", "#!/bin/sh\nsleep 73.25\n")));
       trial.executor.kill(trial.runId);
       trial.executor.kill(4711);
@@ -211,7 +208,7 @@ test("one that ended while the daemon itself did not run is not late", async () 
   expect(await outcome).toMatchObject({ reason: "exited", rc: 0 });
 });
 
-test.skipIf(lacks("ip"))(
+test.skipIf(lacks("ip", "perl"))(
   "probes of addresses that are asked for together end in one turn",
   async () => {
     const codes: (number | undefined)[] = [];

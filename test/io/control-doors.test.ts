@@ -1,14 +1,14 @@
-import { execFile } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { chmodSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { maskDefinition } from "../../src/config/yaml/definition-secrets.ts";
 import { connectControl } from "../../src/io/control/control-client.ts";
 import { ControlSockets } from "../../src/io/control/control-sockets.ts";
 import type { ControlRequest } from "../../src/model/reports/control.ts";
 import { CONTROL_SOCKET, READ_SOCKET } from "../../src/wire/control-frame.ts";
+import { runAsNobody } from "../support/as-nobody.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 /** Groups that every Debian and Red Hat has, and that nobody is in. */
@@ -43,10 +43,10 @@ afterEach(async () => {
   rmSync(runDir, { recursive: true });
 });
 
-/** `paceline config show` and `cleanup` as a user of that group, whoever he is else. */
-async function as(group: string): Promise<string[]> {
+/** `paceline config show` and `cleanup`, as an unprivileged user whose only group is this one. */
+async function as(group?: string): Promise<string[]> {
   const script = `
-    const { connectControl } = await import(${JSON.stringify(new URL("../../dist/io/control/control-client.js", import.meta.url).href)});
+    import { connectControl } from "./dist/io/control/control-client.js";
     for (const method of ["config-show", "cleanup"]) {
       try {
         const client = await connectControl({ runDir: ${JSON.stringify(runDir)} });
@@ -56,15 +56,14 @@ async function as(group: string): Promise<string[]> {
       } catch (error) { console.log(error.code); }
     }
     process.exit();`;
-  const args = ["--reuid=65534", `--regid=${group}`, "--clear-groups", process.execPath];
-  const node = ["--input-type=module", "-e", script];
-  const { stdout } = await promisify(execFile)("setpriv", [...args, ...node]);
-  return stdout.trim().split("\n");
+  const entry = group && `${execFileSync("getent", ["group", group])}`;
+  const output = await runAsNobody(script, entry ? Number(entry.split(":")[2]) : undefined);
+  return output.trim().split("\n");
 }
 
 const mode = (socket: string) => (statSync(join(runDir, socket)).mode & 0o777).toString(8);
 
-describe.skipIf(lacks(ROOT_USER))("who may talk to the daemon", () => {
+describe.skipIf(lacks(ROOT_USER, "getent"))("who may talk to the daemon", () => {
   test("root alone, unless the definition says more", () => {
     expect([mode(CONTROL_SOCKET), mode(READ_SOCKET)]).toEqual(["600", "600"]);
   });
@@ -73,7 +72,7 @@ describe.skipIf(lacks(ROOT_USER))("who may talk to the daemon", () => {
     await doors.allow({ adminGroup: ADMINS, readGroup: READERS });
     const secret = "params: { password: geheim }";
     const hidden = "params: { password: ****** }";
-    const [admin, reader, other] = await Promise.all([as(ADMINS), as(READERS), as("nogroup")]);
+    const [admin, reader, other] = await Promise.all([as(ADMINS), as(READERS), as()]);
     expect(admin).toEqual([secret, secret]);
     expect(reader).toEqual([hidden, "PERMISSION_DENIED"]);
     expect(other).toEqual(["PERMISSION_DENIED", "PERMISSION_DENIED"]);

@@ -3,7 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { vi } from "vitest";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
+import { readProc } from "../../src/io/process/proc-files.ts";
 import type { AgentCommand, AgentOutcome } from "../../src/model/agents/operation.ts";
+import { allPids } from "../../src/tools/lab/process-tree.ts";
 
 export interface Trial {
   readonly outcome: Promise<AgentOutcome>;
@@ -77,8 +79,7 @@ export class ExecutorLab {
 
   /** A process that was killed may still be seen for a moment. */
   async isGone(marker: string): Promise<void> {
-    const look = this.agent("pgrep", `#!/bin/sh\nexec pgrep -f "^sleep ${marker}\\$"\n`);
-    const found = async (): Promise<boolean> => (await this.run(this.command(look))).rc !== 1;
-    await vi.waitUntil(async () => !(await found()), { timeout: 10_000 });
+    const isFound = (pid: number): boolean => readProc(pid, "cmdline") === `sleep\0${marker}\0`;
+    await vi.waitUntil(() => !allPids().some(isFound), { timeout: 10_000 });
   }
 }

@@ -17,11 +17,12 @@ import {
   removeInterim,
   saveInterim,
 } from "../../src/io/guardian/interim-heartbeats.ts";
+import { packageFile } from "../../src/io/package-files.ts";
 import { readProc } from "../../src/io/process/proc-files.ts";
 import { STANDARD_PATH } from "../../src/io/process/start-process.ts";
 import type { GuardEntry } from "../../src/model/agents/operation.ts";
 
-const SCRIPT = new URL("../../agents/lib/guardian", import.meta.url).pathname;
+const SCRIPT = packageFile("agents/lib/guardian");
 let dir: string;
 let children: ChildProcess[];
 

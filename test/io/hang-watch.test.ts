@@ -4,8 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { packageFile } from "../../src/io/package-files.ts";
 
-const SCRIPT = new URL("../../agents/lib/bash/hang-watch", import.meta.url).pathname;
+const SCRIPT = packageFile("agents/lib/bash/hang-watch");
 let dir: string;
 let children: ChildProcess[];
 

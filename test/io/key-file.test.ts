@@ -1,5 +1,6 @@
 import {
   chmodSync,
+  chownSync,
   mkdtempSync,
   readFileSync,
   rmSync,
@@ -11,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { createKeyFile, readKeyFile } from "../../src/io/storage/key-file.ts";
+import { runAsNobody } from "../support/as-nobody.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 
 const HEX = "0123456789abcdef".repeat(4);
@@ -84,14 +86,17 @@ describe("a key file is refused", () => {
     expect(problem().hint).toBe(`chmod 0600 ${path}`);
   });
 
-  test.skipIf(lacks(ROOT_USER))("of another user, by a daemon that is not root's", () => {
+  test.skipIf(lacks(ROOT_USER))("if it is root's, by a daemon of another user", async () => {
     write(`1:${HEX}\n`);
-    process.seteuid?.(65_534);
-    try {
-      expect(problem().message).toMatch(/cannot be read|belongs to user/);
-    } finally {
-      process.seteuid?.(0);
-    }
+    const output = await runAsNobody(`import { readKeyFile } from "./dist/io/storage/key-file.js";
+      console.log(readKeyFile(${JSON.stringify(path)}).problem.message);`);
+    expect(output).toContain("cannot be read");
+  });
+
+  test.skipIf(lacks(ROOT_USER))("if it belongs to another user", () => {
+    write(`1:${HEX}\n`);
+    chownSync(path, 65_534, 65_534);
+    expect(problem().message).toContain("belongs to user 65534");
   });
 
   test.each<[string, string, RegExp]>([

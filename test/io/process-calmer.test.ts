@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import { runShell } from "../../src/io/process/shell-command.ts";
-import { lacks, ROOT_USER } from "../support/prerequisites.ts";
+import { ability, lacks, optional } from "../support/prerequisites.ts";
 
-const isRoot = process.getuid?.() === 0;
+const PRIORITIES = ability("the right to raise priorities (root)", "renice -n -5 -p $$");
 
 let dir: string;
 let nice: number;
@@ -25,7 +25,7 @@ beforeAll(() => {
 
 afterAll(() => {
   rmSync(dir, { recursive: true, force: true });
-  if (!isRoot) return;
+  if (!PRIORITIES.isMet()) return;
   setPriority(nice);
   writeFileSync("/proc/self/oom_score_adj", oom);
 });
@@ -56,22 +56,14 @@ async function ranWith(type: string, action: string, spares = false): Promise<st
   }
 }
 
-test.skipIf(lacks(ROOT_USER))(
-  "agents do not inherit the daemon's priority, nor its OOM protection",
-  async () => {
-    try {
-      writeFileSync("/proc/self/oom_score_adj", "-900");
-    } catch {
-      console.log("the OOM protection is not tested: this container does not allow it");
-    }
-    expect(await ranWith("agent", "monitor")).toBe("0 0\n");
-    expect(await ranWith("agent", "start")).toBe("0 0\n");
-    expect(await ranWith("agent", "start", true)).toBe("0 0\n");
-    expect(await ranWith("vip", "monitor")).toBe("0 0\n");
-  },
-);
+test.skipIf(lacks(PRIORITIES))("agents do not inherit the daemon's priority", async () => {
+  expect(await ranWith("agent", "monitor")).toBe("0 0\n");
+  expect(await ranWith("agent", "start")).toBe("0 0\n");
+  expect(await ranWith("agent", "start", true)).toBe("0 0\n");
+  expect(await ranWith("vip", "monitor")).toBe("0 0\n");
+});
 
-test.skipIf(lacks(ROOT_USER))(
+test.skipIf(lacks(PRIORITIES))(
   "an address is started and stopped with the daemon's priority",
   async () => {
     expect(await ranWith("vip", "start")).toMatch(/^-5 /);
@@ -79,8 +71,8 @@ test.skipIf(lacks(ROOT_USER))(
   },
 );
 
-test.skipIf(lacks(ROOT_USER))(
-  "nor does what an alert or notify script starts at once inherit them",
+test.skipIf(lacks(PRIORITIES))(
+  "the first process of an alert or notify script does not inherit the daemon's priority",
   async () => {
     const file = join(dir, "said");
     // Without a pause, and with nothing to read.
@@ -92,5 +84,22 @@ test.skipIf(lacks(ROOT_USER))(
       setPriority(nice);
     }
     expect(readFileSync(file, "utf8")).toBe("0 0 MASTER\n");
+  },
+);
+
+const { isMet } = ability("", "echo -900 >/proc/self/oom_score_adj");
+const OOM_PROTECTION = optional("CAP_SYS_RESOURCE, which containers often lack", isMet);
+
+test.skipIf(lacks(PRIORITIES, OOM_PROTECTION))(
+  "agents and scripts do not inherit the daemon's OOM protection",
+  async () => {
+    writeFileSync("/proc/self/oom_score_adj", "-900");
+    expect(await ranWith("agent", "monitor")).toBe("0 0\n");
+    expect(await ranWith("agent", "start")).toBe("0 0\n");
+    expect(await ranWith("agent", "start", true)).toBe("0 0\n");
+    expect(await ranWith("vip", "monitor")).toBe("0 0\n");
+    const file = join(dir, "adjustment");
+    await runShell('cat /proc/self/oom_score_adj >"$1"', { args: [file], timeoutMs: 10_000 });
+    expect(readFileSync(file, "utf8")).toBe("0\n");
   },
 );

@@ -54,7 +54,7 @@ test("messages arrive in order, on one line each", async () => {
 
 test("a machine without systemd-notify is no failure", async () => {
   const notifier = createServiceNotifier({ NOTIFY_SOCKET: "/run/x" }, join(dir, "absent"));
-  await notifier.notify({ ready: true });
+  await expect(notifier.notify({ ready: true })).resolves.toBeUndefined();
 });
 
 test("that it is ready is said until systemd has heard it", async () => {

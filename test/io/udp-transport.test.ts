@@ -1,10 +1,10 @@
 import { createSocket } from "node:dgram";
-import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
 import { groupOn, interfaceOf } from "../../src/io/transport/udp-link.ts";
 import { UdpTransport } from "../../src/io/transport/udp-transport.ts";
 import type { MessagingConfig } from "../../src/model/cluster/peer.ts";
+import { IPV6, lacks } from "../support/prerequisites.ts";
 
 interface Arrived {
   readonly link: number;
@@ -108,15 +108,11 @@ describe("datagrams", () => {
   });
 });
 
-test.each(["::1", "0:0::1", "0000:0000:0000:0000:0000:0000:0000:0001"])(
+test.skipIf(lacks(IPV6)).each(["::1", "0:0::1", "0000:0000:0000:0000:0000:0000:0000:0001"])(
   "an IPv6 group is heard on the interface of the address, written as %s",
   (address) => {
-    const lo = Object.entries(networkInterfaces()).find(([, all]) =>
-      all?.some((each) => each.address === "::1"),
-    );
-    if (lo === undefined) return;
-    expect(groupOn(address, "ff15::77:1")).toBe(`ff15::77:1%${lo[0]}`);
-    expect(interfaceOf(address)).toBe(`::%${lo[0]}`);
+    expect(groupOn(address, "ff15::77:1")).toBe("ff15::77:1%lo");
+    expect(interfaceOf(address)).toBe("::%lo");
   },
 );
 
@@ -152,7 +148,7 @@ describe("a link that cannot work", () => {
   });
 });
 
-test("a changed port takes effect, an unchanged configuration leaves the sockets alone", async () => {
+test("a changed port takes effect without a warning", async () => {
   port += 10;
   const a = start(config("a"));
   const b = start(config("b"));
@@ -163,4 +159,5 @@ test("a changed port takes effect, an unchanged configuration leaves the sockets
   a.transport.configure(config("a", { port: port + 5 }));
   const sendNew = () => a.transport.send(0, "group", Buffer.from("new"));
   await sendUntil(sendNew, () => b.arrived.some(({ text }) => text === "new"));
+  expect([a.notes, b.notes]).toEqual([[], []]);
 });

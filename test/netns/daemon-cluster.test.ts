@@ -98,9 +98,7 @@ describe.skipIf(lacks(NAMESPACES))("a cluster of real daemons", { timeout: 120_0
     await settled(nodes);
     const owner = lab.node((await holders())[0] ?? "");
     await owner.kill();
-    await until("the address is gone from the dead daemon's node", async () => {
-      return !(await owner.hasAddress(VIP));
-    });
+    await expect.poll(() => owner.hasAddress(VIP)).toBe(false);
     await takenOver(owner);
   });
 

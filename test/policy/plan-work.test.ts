@@ -30,7 +30,7 @@ function planInput(count: number, { lines, constraints }: Input): Parameters<typ
 
 function planWork(count: number, input: Input): number {
   const given = planInput(count, input);
-  return workOf("/src/policy/", () => plan(...given));
+  return workOf("policy", () => plan(...given));
 }
 
 /** The work of each slice in which a daemon makes the plan. */
@@ -41,7 +41,7 @@ function sliceWork(count: number, input: Input): number[] {
     const slice = () => {
       done = doSlice(work).done === true;
     };
-    slices.push(workOf("/src/policy/", slice));
+    slices.push(workOf("policy", slice));
   }
   return slices;
 }

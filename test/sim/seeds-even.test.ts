@@ -1,4 +1,4 @@
-import { FIRST_SEEDS, testSeeds } from "./seed-batches.ts";
+import { testSeeds } from "./seed-batches.ts";
 
-// Odd and even seeds have a file each, so that two workers share them.
-testSeeds((fixed) => fixed.slice(FIRST_SEEDS.length).filter((seed) => seed % 2 === 0));
+// Odd and even seeds have a file each, so that two workers share them. `npm test` runs seed 1.
+testSeeds((fixed) => fixed.slice(1).filter((seed) => seed % 2 === 0));

@@ -69,7 +69,8 @@ export class BootedContainer {
   }
 
   async powerOn(): Promise<void> {
-    const { namespace } = this.#options;
+    await this.#ended();
+    const { namespace, tree } = this.#options;
     const network =
       namespace === undefined
         ? "--private-network"
@@ -79,7 +80,7 @@ export class BootedContainer {
       [
         ...["--quiet", `--directory=${this.root}`, `--machine=${this.name}`],
         // The checkout may be in a place that the container has its own of, such as /tmp.
-        `--bind-ro=${ROOT}`,
+        ...(tree === undefined ? [`--bind-ro=${ROOT}`] : []),
         ...["--register=no", "--keep-unit", network, "--capability=CAP_NET_ADMIN"],
         ...["--console=pipe", "--boot"],
       ],
@@ -95,10 +96,13 @@ export class BootedContainer {
 
   /** Runs a command in the container. */
   async run(...command: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
-    return await run("nsenter", [
-      ...["--target", String(this.#init), "--mount", "--uts", "--ipc", "--net", "--pid"],
-      ...command,
-    ]);
+    return await run("nsenter", this.entering(...command).slice(1));
+  }
+
+  /** The command line that runs a command in the container. */
+  entering(...command: string[]): string[] {
+    const namespaces = ["--mount", "--uts", "--ipc", "--net", "--pid"];
+    return ["nsenter", "--target", String(this.#init), ...namespaces, ...command];
   }
 
   /** The same, and it must succeed; what it printed. */

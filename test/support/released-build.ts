@@ -15,7 +15,8 @@ export interface ReleasedBuild {
 export const RELEASE_0_1 = releasedBuild("0.1", "86e97f5");
 export const RELEASE_0_2 = releasedBuild("0.2", "1c872c77");
 export const RELEASE_0_3 = releasedBuild("0.3", "34268fb3");
-export const EARLIER_RELEASES = [RELEASE_0_1, RELEASE_0_2, RELEASE_0_3];
+export const RELEASE_0_4 = releasedBuild("0.4", "9fb4db2f");
+export const EARLIER_RELEASES = [RELEASE_0_1, RELEASE_0_2, RELEASE_0_3, RELEASE_0_4];
 
 /** A prerequisite: archives and shallow clones do not contain the earlier releases. */
 export const GIT_HISTORY = {

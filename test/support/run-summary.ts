@@ -1,4 +1,4 @@
-import type { Reporter, TestModule } from "vitest/node";
+import type { Reporter, TestCase, TestModule, TestSuite } from "vitest/node";
 
 const SLOWEST_SHOWN = 10;
 const UNEXPLAINED = { name: "an unnamed prerequisite", isOptional: false };
@@ -35,12 +35,19 @@ function printSkipped(modules: readonly TestModule[]): void {
   for (const module of modules) {
     const reason = [...new Set(lacksOf(module).map(({ name }) => name))].join("; ");
     const line = `    ${module.relativeModuleId} (${skippedIn(module)})`;
-    byReason.set(reason, [...(byReason.get(reason) ?? []), line]);
+    const names = [...module.children].flatMap(skippedNames).map((name) => `\n      ${name}`);
+    byReason.set(reason, [...(byReason.get(reason) ?? []), line + names.join("")]);
   }
   console.log(modules.length === 0 ? "\nSkipped tests: none" : "\nSkipped tests:");
   for (const [reason, lines] of byReason) {
     console.log([`  needs ${reason}`, ...lines.sort()].join("\n"));
   }
+}
+
+/** A group that is skipped as a whole is named once. */
+function skippedNames(item: TestCase | TestSuite): string[] {
+  if (item.type === "test") return item.result().state === "skipped" ? [item.name] : [];
+  return item.state() === "skipped" ? [item.name] : [...item.children].flatMap(skippedNames);
 }
 
 /** Tests that a name filter (`-t`) excludes are reported as skipped too; they do not count. */

@@ -6,9 +6,9 @@ for (const flag of ["--no-opt", "--no-maglev", "--no-sparkplug"]) setFlagsFromSt
 
 /**
  * How much work it is to do something, whatever the machine does besides: how often V8 enters a
- * function, a loop or a branch of the sources under this path.
+ * function, a loop or a branch of the modules in this folder of `src`.
  */
-export function workOf(path: string, act: () => void): number {
+export function workOf(folder: string, act: () => void): number {
   const session = new Session();
   session.connect();
   session.post("Profiler.enable");
@@ -18,11 +18,12 @@ export function workOf(path: string, act: () => void): number {
   session.post("Profiler.takePreciseCoverage", (error, { result }) => {
     if (error !== null) throw error;
     const functions = result
-      .filter(({ url }) => url.includes(path))
+      .filter(({ url }) => new RegExp(`/(src|dist)/${folder}/`).test(url))
       .flatMap((script) => script.functions);
     for (const { ranges } of functions) for (const range of ranges) count += range.count;
   });
   session.post("Profiler.stopPreciseCoverage");
   session.disconnect();
+  if (count === 0) throw new Error(`no code in ${folder} has run`);
   return count;
 }

@@ -25,7 +25,7 @@ test("an installation has the license of every package in it, and no development
 
 test.skipIf(lacks("shellcheck"))("shellcheck finds nothing in the build and test scripts", () => {
   const command =
-    "shellcheck src/tools/*.sh src/cli/setup/*.bash test/run.sh .ci/run test/drills/safety/{ledger-agent,call-checker}" +
+    "shellcheck src/tools/*.sh src/cli/setup/*.bash test/run.sh test/roots/*.sh .ci/run test/drills/safety/{ledger-agent,call-checker}" +
     " && cd src/tools/package/scripts && shellcheck -s sh functions.sh p* rpm-post launcher container-init";
   const result = spawnSync("bash", ["-c", command], { cwd: ROOT, encoding: "utf8" });
   expect(result).toMatchObject({ stdout: "", status: 0 });

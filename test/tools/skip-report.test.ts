@@ -27,6 +27,6 @@ test.each([
     ["node_modules/vitest/vitest.mjs", "run", ...options],
     { cwd: path, env: { ...process.env, CI }, encoding: "utf8" },
   );
-  expect(stdout).toContain(`  ${reason}\n    sample.test.ts (1)`);
+  expect(stdout).toContain(`  ${reason}\n    sample.test.ts (1)\n      is skipped\n`);
   expect(status).toBe(code);
 });

@@ -11,7 +11,7 @@ function workFor(count: number): number {
   const limits = { batchLimit: 0, nodeLimit: 2, migrationLimit: 0 };
   const runner = new TransitionRunner();
   let answered = 0;
-  const work = workOf("/src/transition/", () => {
+  const work = workOf("transition", () => {
     runner.step(0, { kind: "start", plan: planOf(actions), transitionId: 1, term: 1, limits });
     for (; !runner.isIdle; answered++) {
       const { key, action } = runner.inFlight()[0]!;
@@ -61,7 +61,7 @@ function workAfter(count: number, what: "abort" | "another plan"): number {
   expect(flights).toHaveLength(40);
   if (what === "abort") runner.step(0, { kind: "abort", reason: "a node was lost" });
   else runner.step(0, { ...start, plan: planOf(probes(40)), transitionId: 2 });
-  const work = workOf("/src/transition/", () => {
+  const work = workOf("transition", () => {
     for (const { key, action } of flights) {
       runner.step(0, { kind: "done", key, node: action.node ?? "", ok: true });
     }

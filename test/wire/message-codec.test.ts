@@ -127,9 +127,9 @@ describe("messages", () => {
         fc.uint8Array({ maxLength: 300 }),
         (type, bytes) => {
           const decoded = decodeMessage(type, bytes);
-          if (decoded?.kind === "advert") expect(decoded.heard.length).toBeLessThanOrEqual(64);
-          if (decoded?.kind === "acknowledgement")
-            expect(decoded.ranges.length).toBeLessThanOrEqual(32);
+          expect(decoded?.kind === "advert" ? decoded.heard.length : 0).toBeLessThanOrEqual(64);
+          const ranges = decoded?.kind === "acknowledgement" ? decoded.ranges : [];
+          expect(ranges.length).toBeLessThanOrEqual(32);
         },
       ),
       { numRuns: 2000 },

@@ -1,0 +1,3 @@
+import { testOperatorSeeds } from "./seed-batches.ts";
+
+testOperatorSeeds((fixed) => fixed.slice(0, 1));

@@ -1,3 +1,0 @@
-import { FIRST_SEEDS, testSeeds } from "./seed-batches.ts";
-
-testSeeds(() => FIRST_SEEDS);
