@@ -3,75 +3,32 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
-import { atEnd, scratchDirectory } from "../../src/tools/lab/at-end.ts";
-import { ip, removeNamespace, until } from "../../src/tools/lab/lab-commands.ts";
-import { BootedContainer } from "../support/booted-container.ts";
+import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
+import { until } from "../../src/tools/lab/lab-commands.ts";
+import { type Machine, MachineRoom, VIP } from "../acceptance/machines.ts";
+import { builtPackage } from "../support/built-package.ts";
+import { debianRoot } from "../support/debian-root.ts";
 import { CONTAINERS, lacks } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_2 } from "../support/released-build.ts";
 
-/** Three bare Debian 12 machines, without Node.js, as an administrator has them. */
+/** Three bare Debian 12 machines, without Node.js, that begin with release 0.2. */
 const scratch = scratchDirectory("paceline-lifecycle");
-const SWITCH = "pclpkg";
-const NAMES = ["web1", "web2", "web3"] as const;
-const VIP = "10.91.0.100";
-const addressOf = (index: number): string => `10.91.0.${index + 1}`;
+let room: MachineRoom;
+let containers: readonly Machine[] = [];
 
-const machines = NAMES.map((name) => ({ name, namespace: `${SWITCH}${name}` }));
-const containers: BootedContainer[] = [];
-
-/** A tree made anew, or one that was made before (PACELINE_DEBIAN_TREE). */
-function debianTree(): string {
-  const made = process.env["PACELINE_DEBIAN_TREE"];
-  if (made !== undefined) return made;
-  const tree = join(scratch.path, "debian");
-  const packages = "systemd,systemd-sysv,dbus,iproute2,iputils-arping,procps";
-  const args = ["--variant=minbase", `--include=${packages}`, "bookworm", tree];
-  execFileSync("mmdebstrap", args, { stdio: ["ignore", "ignore", "pipe"] });
-  return tree;
-}
-
-/** Builds the .deb of a checkout; returns its path. */
-function build(checkout: string): string {
-  const output = join(scratch.path, `packages-${readdirSync(scratch.path).length}`);
-  const options = ["--arch", "x64", "--format", "deb", "--quick", "--output", output];
-  execFileSync("npm", ["run", "--silent", "package", "--", ...options], {
-    cwd: checkout,
-    stdio: ["ignore", "ignore", "pipe"],
-  });
-  return join(output, readdirSync(output)[0] ?? "");
-}
-
-/** The package of the previous release. */
+/** Builds the .deb of release 0.2, and returns its path. */
 function buildEarlier(): string {
   const checkout = join(scratch.path, "earlier");
-  const git = (...args: string[]): void => {
-    execFileSync("git", args, { stdio: ["ignore", "ignore", "pipe"] });
+  const output = join(scratch.path, "earlier-package");
+  const run = (program: string, cwd: string, ...args: string[]): void => {
+    execFileSync(program, args, { cwd, stdio: ["ignore", "ignore", "pipe"] });
   };
-  git("clone", "--quiet", "--shared", ROOT, checkout);
-  git("-C", checkout, "checkout", "--quiet", RELEASE_0_2.commit);
-  execFileSync("cp", ["-a", join(ROOT, "node_modules"), checkout]);
-  return build(checkout);
-}
-
-function connect(): void {
-  ip("netns", "add", SWITCH);
-  ip("-n", SWITCH, "link", "add", "br0", "type", "bridge");
-  ip("-n", SWITCH, "link", "set", "br0", "up");
-  machines.forEach(({ namespace }, index) => {
-    ip("netns", "add", namespace);
-    const port = `port${index}`;
-    const peer = ["peer", "name", "eth0", "netns", namespace];
-    ip("-n", SWITCH, "link", "add", port, "type", "veth", ...peer);
-    ip("-n", SWITCH, "link", "set", port, "master", "br0", "up");
-    ip("-n", namespace, "link", "set", "lo", "up");
-    ip("-n", namespace, "addr", "add", `${addressOf(index)}/24`, "dev", "eth0");
-    ip("-n", namespace, "link", "set", "eth0", "up");
-  });
-}
-
-function disconnect(): void {
-  for (const { namespace } of machines) removeNamespace(namespace);
-  removeNamespace(SWITCH);
+  run("git", ROOT, "clone", "--quiet", "--shared", ROOT, checkout);
+  run("git", checkout, "checkout", "--quiet", RELEASE_0_2.commit);
+  run("cp", ROOT, "-a", "node_modules", checkout);
+  const options = ["--arch", "x64", "--format", "deb", "--quick", "--output", output];
+  run("npm", checkout, "run", "--silent", "package", "--", ...options);
+  return join(output, readdirSync(output)[0] ?? "");
 }
 
 describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
@@ -111,19 +68,15 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
     };
 
     beforeAll(async () => {
-      atEnd(disconnect);
-      const tree = debianTree();
-      [today, earlier] = [build(ROOT), buildEarlier()];
-      connect();
-      for (const { name, namespace } of machines) {
-        containers.push(new BootedContainer(name, { tree, namespace }));
-      }
-      await Promise.all(containers.map(async (each) => await each.boot()));
+      const tree = debianRoot("systemd systemd-sysv dbus iproute2 iputils-arping procps");
+      [today, earlier] = [builtPackage("deb", scratch.path), buildEarlier()];
+      room = new MachineRoom(["web1", "web2", "web3"], tree);
+      containers = room.machines;
+      await room.onAll((machine) => machine.boot());
     }, 1_200_000);
 
     afterAll(async () => {
-      await Promise.all(containers.map(async (each) => await each.close()));
-      disconnect();
+      await room?.close();
       scratch.remove();
     }, 300_000);
 
@@ -137,7 +90,7 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
     });
 
     test("three nodes run what they are to run, and one takes over from another", async () => {
-      const nodes = NAMES.flatMap((name, index) => ["--node", `${name}=${addressOf(index)}`]);
+      const nodes = containers.flatMap(({ name, address }) => ["--node", `${name}=${address}`]);
       const how = ["--cluster", "shop", "--vip", `${VIP}/24`, "--write"];
       await must(0, "paceline", "init", ...nodes, ...how);
       for (const each of containers.slice(1)) {
