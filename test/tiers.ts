@@ -14,20 +14,25 @@ export const SUITES = {
   acceptance: ["acceptance/*"],
   /** A cross-section of the tests with real daemons. Those on loopback need no privileges. */
   smoke: ["netns/daemon-cluster", "demo/loopback"],
-  /** Real daemons in network namespaces and containers, earlier releases, and tests that wait for timeouts. */
+  /** Real daemons in network namespaces and containers, earlier releases, and slow tests of processes. */
   cluster: [
     "{netns,demo}/*",
     "package/deb-install",
     "daemon/{release,detector}-compatibility",
-    "io/{fence-agents,frozen-helper,network-trial}",
+    "agents/{provider-address,vip-routes}",
+    "cli/{edit-commands,lost-output}",
+    "daemon/bytecode",
+    "io/{fence-agents,fence-device-runner,frozen-helper,network-trial}",
+    "package/package-command",
+    "tools/skip-report",
     // It turns off V8's optimizers, so it must not share a process.
     "policy/plan-work",
   ],
   /** A cross-section of the simulator: one seed of each profile, its own checks, and basic scenarios. */
   simulation: [
     "sim/seeds-first-*",
-    "sim/{checkers,confirmations,even-splits,event-queue,failback,fenced-once,truthful-status}",
-    "sim/simulated-{lost-quorum,parts,retry,two-nodes}",
+    "sim/{checkers,even-splits,event-queue,failback,fenced-once}",
+    "sim/simulated-{lost-quorum,parts,retry}",
   ],
   /** Long computations: the other scenarios and seeds of the simulator, comparisons with Pacemaker. */
   exhaustive: [
