@@ -4,7 +4,7 @@ import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from
 import { OWN_AGENT_DIR } from "../../src/io/agents/agent-lookup.ts";
 import { AgentExecutor } from "../../src/io/executor/agent-executor.ts";
 import type { AgentOutcome } from "../../src/model/agents/operation.ts";
-import { lacks } from "../support/prerequisites.ts";
+import { ability, lacks } from "../support/prerequisites.ts";
 import { ExecutorLab } from "./executor-lab.ts";
 
 const lab = new ExecutorLab();
@@ -208,7 +208,10 @@ test("one that ended while the daemon itself did not run is not late", async () 
   expect(await outcome).toMatchObject({ reason: "exited", rc: 0 });
 });
 
-test.skipIf(lacks("ip", "perl"))(
+/** The daemon's address helper opens a packet socket when it starts. */
+const RAW_SOCKETS = ability("raw sockets (root, Perl)", "perl -e 'socket(S, 17, 3, 0) or die'");
+
+test.skipIf(lacks("ip", RAW_SOCKETS))(
   "probes of addresses that are asked for together end in one turn",
   async () => {
     const codes: (number | undefined)[] = [];
