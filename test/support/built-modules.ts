@@ -8,8 +8,8 @@ const BUILT = join(import.meta.dirname, "../../dist/");
 export const BUILT_MODULES = new RegExp(`^${BUILT.replace(/[^\w/]/g, "\\$&")}`);
 
 /**
- * Redirects the tests' imports from `src` to `dist`. The tests then run the code that is shipped, and faster than
- * through vitest's module runner, which turns every use of an import into a call of a getter.
+ * Redirects the tests' imports from `src` to `dist`. The tests then run the code that is shipped, and start sooner,
+ * because vitest need not translate the source again.
  */
 export function builtModules(): Plugin {
   return {
