@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { atEnd, removeDirectory, spawnBound } from "../../src/tools/lab/at-end.ts";
+import { killTree } from "../../src/tools/lab/process-tree.ts";
 
 const PROGRAMS = ["chromium-headless-shell", "chromium"];
 
@@ -129,7 +130,8 @@ export class Browser {
 
   async close(): Promise<void> {
     const ended = new Promise((resolve) => this.#process.once("exit", resolve));
-    this.#process.kill("SIGKILL");
+    // Its children would outlive it, and could write to the profile after that is removed.
+    killTree(this.#process.pid);
     await ended;
     this.#forget();
     removeDirectory(this.#profile);
