@@ -153,6 +153,28 @@ describe.skipIf(lacks(CONTAINERS))("units of systemd as resources", { timeout: 1
     expect((await act("stop", "pclfound")).code).toBe(0);
   });
 
+  test("repeated restarts of systemd fail no action on a unit or an init script", async () => {
+    const slow = ["ExecStartPre", "ExecStop"].map((key) => `${key}=/bin/sleep 0.5\n`).join("");
+    await writeUnit("pclsteady", `[Service]\n${slow}ExecStart=/bin/sleep 1000000\n`);
+    await write("/etc/init.d/pclsteady", '#!/bin/sh\nexec systemctl "$1" pclsteady >/dev/null\n');
+    await container.must("chmod", "+x", "/etc/init.d/pclsteady");
+    const helpers = {
+      "systemd-unit": "pclsteady",
+      "init-script": "/etc/init.d/pclsteady",
+    };
+    const loop = "until [ -e /run/pcl-enough ]; do systemctl daemon-reexec; sleep 0.3; done";
+    const restarts = container.run("sh", "-c", loop);
+    const codes: number[] = [];
+    for (const [helper, name] of Object.entries(helpers)) {
+      for (const action of ["start", "monitor", "monitor", "monitor", "stop", "monitor"]) {
+        codes.push((await container.run(join(ROOT, "agents/lib", helper), action, name)).code);
+      }
+    }
+    await container.must("touch", "/run/pcl-enough");
+    await restarts;
+    expect(codes).toEqual([0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 7]);
+  });
+
   describe("under the cluster", () => {
     const orderOfStops = [
       ...["upper stops", "upper stopped"],

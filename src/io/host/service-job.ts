@@ -1,8 +1,10 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
 import { runTool } from "../process/run-tool.ts";
 
 /** systemd may be slow to answer: it reloads all units just before the restart in an upgrade. */
 const ANSWER_MAX_MS = 5000;
+const PAUSE_MS = 200;
 
 /**
  * Whether systemd stops this process only to start it again. Before RestartKillSignal= (systemd 244)
@@ -19,13 +21,31 @@ export async function isServiceRestart(): Promise<boolean> {
 /** Whether systemd is still waiting for this service's readiness notification. */
 export async function isServiceStarting(): Promise<boolean> {
   const unit = ownUnit();
-  return unit !== undefined && (await systemctl("is-active", unit)).trim() === "activating";
+  return (
+    unit !== undefined &&
+    (await systemctl("show", "-pActiveState", unit)).trim() === "ActiveState=activating"
+  );
 }
 
-/** Resolves with the standard output, which may be incomplete after an error. */
+/**
+ * Runs a query, and repeats it while it fails, as it does during `systemctl daemon-reexec`. Resolves with the
+ * standard output, which is empty if systemd did not answer in time.
+ */
 export async function systemctl(...args: readonly string[]): Promise<string> {
-  const options = { timeoutMs: ANSWER_MAX_MS, fastPath: true };
-  return (await runTool(["systemctl", ...args], options)).stdout;
+  const deadline = performance.now() + ANSWER_MAX_MS;
+  for (
+    let timeoutMs = ANSWER_MAX_MS;
+    timeoutMs > 0;
+    timeoutMs = Math.floor(deadline - performance.now())
+  ) {
+    const { ok, isMissing, stdout } = await runTool(["systemctl", ...args], {
+      timeoutMs,
+      fastPath: true,
+    });
+    if (ok || isMissing) return stdout;
+    await setTimeout(PAUSE_MS);
+  }
+  return "";
 }
 
 /** `systemctl list-jobs` prints number, unit, type and state. */
@@ -38,7 +58,8 @@ export function hasRestart(jobs: string, unit: string): boolean {
 
 /** systemd names a service's control group after its unit. */
 function ownUnit(): string | undefined {
-  if (process.env["INVOCATION_ID"] === undefined) return undefined;
+  if (process.env["INVOCATION_ID"] === undefined || !existsSync("/run/systemd/system"))
+    return undefined;
   try {
     return unitIn(readFileSync("/proc/self/cgroup", "utf8"));
   } catch {
