@@ -1,5 +1,5 @@
-import { createSocket } from "node:dgram";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { createSocket, Socket } from "node:dgram";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
 import { groupOn, interfaceOf } from "../../src/io/transport/udp-link.ts";
 import { UdpTransport } from "../../src/io/transport/udp-transport.ts";
@@ -154,10 +154,23 @@ test("a changed port takes effect without a warning", async () => {
   const b = start(config("b"));
   const send = () => a.transport.send(0, "group", Buffer.from("old"));
   await sendUntil(send, () => b.arrived.length > 0);
-  b.transport.configure(config("b"));
   b.transport.configure(config("b", { port: port + 5 }));
   a.transport.configure(config("a", { port: port + 5 }));
   const sendNew = () => a.transport.send(0, "group", Buffer.from("new"));
   await sendUntil(sendNew, () => b.arrived.some(({ text }) => text === "new"));
   expect([a.notes, b.notes]).toEqual([[], []]);
+});
+
+test("an unchanged configuration keeps the sockets", async () => {
+  port += 10;
+  const a = start(config("a"));
+  const b = start(config("b"));
+  const send = () => a.transport.send(0, "group", Buffer.from("hello"));
+  await sendUntil(send, () => b.arrived.length > 0);
+  const close = vi.spyOn(Socket.prototype, "close");
+  onTestFinished(() => close.mockRestore());
+  b.transport.configure(config("b", { advertIntervalMs: 200 }));
+  expect(close).not.toHaveBeenCalled();
+  b.transport.configure(config("b", { port: port + 5 }));
+  expect(close).toHaveBeenCalled();
 });

@@ -120,20 +120,32 @@ describe("messages", () => {
     );
   });
 
-  test("of arbitrary bytes never throw and never build more than they hold", () => {
+  test("of arbitrary bytes never throw", () => {
     fc.assert(
       fc.property(
-        fc.integer({ min: 0, max: 255 }),
+        fc.oneof(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 0, max: 255 })),
         fc.uint8Array({ maxLength: 300 }),
         (type, bytes) => {
-          const decoded = decodeMessage(type, bytes);
-          expect(decoded?.kind === "advert" ? decoded.heard.length : 0).toBeLessThanOrEqual(64);
-          const ranges = decoded?.kind === "acknowledgement" ? decoded.ranges : [];
-          expect(ranges.length).toBeLessThanOrEqual(32);
+          expect(() => decodeMessage(type, bytes)).not.toThrow();
         },
       ),
       { numRuns: 2000 },
     );
+  });
+
+  test.each([
+    ["advert", "heard", 64, [1, 0x61, 1]],
+    ["acknowledgement", "ranges", 32, [1, 0]],
+  ])("of the kind %s are refused if `%s` has more than %i items", (kind, list, limit, item) => {
+    const sent = fc.sample(message, { numRuns: 100, seed: 1 }).find((each) => each.kind === kind)!;
+    // The list is the last field, and begins with its length. The encoder would shorten it.
+    const head = encodeMessage({ ...sent, [list]: [] }).subarray(0, -1);
+    const decode = (length: number): WireMessage | undefined => {
+      const items = Array.from({ length }, () => item).flat();
+      return decodeMessage(typeOf(sent), Uint8Array.from([...head, length, ...items]));
+    };
+    expect(decode(limit)).toHaveProperty([list, "length"], limit);
+    expect(decode(limit + 1)).toBeUndefined();
   });
 
   test("with numbers that no receiver would take are sent with harmless ones", () => {
