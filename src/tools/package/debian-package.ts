@@ -60,7 +60,7 @@ Architecture: ${architecture}
 Maintainer: ${release.maintainer}
 Installed-Size: ${size}
 Depends: libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 5), iproute2
-Recommends: iputils-arping, ndisc6, conntrack
+Recommends: iputils-arping, ndisc6, conntrack, netbase
 Suggests: resource-agents, fence-agents, ipmitool, nftables, ipvsadm
 Section: admin
 Priority: optional
