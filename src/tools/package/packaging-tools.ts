@@ -14,10 +14,6 @@ export function runTool(program: string, args: readonly string[]): string {
   return stdout.trim();
 }
 
-export function isInstalled(program: string): boolean {
-  return spawnSync(program, ["--version"], { stdio: "ignore" }).error === undefined;
-}
-
 /** Reads a file of the `scripts` folder. */
 export function packageScript(name: string): string {
   return readFileSync(join(ROOT, "src/tools/package/scripts", name), "utf8");
