@@ -25,7 +25,6 @@ properties:
   # grace-period: 4s                # how long a node may be silent before fencing and recovery
   # Without fencing, nothing guarantees that a hung node has stopped its resources. That is acceptable
   # for addresses and stateless services, but not for data. See the end of this file.
-  fencing-enabled: false
 
 defaults:
   resource:
@@ -54,8 +53,8 @@ constraints:
 checks:
   gateway: { ping: [10.77.0.254], interval: 2s, timeout: 1s, fall: 3, rise: 2 }
 
-# Fencing powers a lost node off before its resources start elsewhere. To use it, remove
-# `fencing-enabled: false` above, and describe how to reach each node's management controller:
+# Fencing powers a lost node off before its resources start elsewhere. To use it,
+# describe how to reach each node's management controller:
 #
 # fencing:
 #   devices:

@@ -12,7 +12,6 @@ messaging:
 quorum: { wait-for-all: true }    # votequorum's option names
 properties:                       # Pacemaker's cluster options, by their names
   no-quorum-policy: stop
-  fencing-enabled: false
 defaults:
   resource: { resource-stickiness: 100, migration-threshold: 3, failure-timeout: 10min }
   operation: { timeout: 20s }
@@ -31,6 +30,8 @@ constraints:
 checks:
   gateway: { ping: [10.77.0.254], interval: 2s, timeout: 1s, fall: 3, rise: 2, attribute: ping, weight: 100 }
 fencing:
-  devices:  { bmc1: { agent: ipmi, targets: [node1], params: { address: 10.79.0.1, username: admin, password-file: /etc/paceline/bmc1.pass } } }
+  devices:
+    bmc1: { agent: ipmi, targets: [node1], params: { address: 10.79.0.1, username: admin, password-file: /etc/paceline/bmc1.pass } }
+    bmc2: { agent: ipmi, targets: [node2], params: { address: 10.79.0.2, username: admin, password-file: /etc/paceline/bmc2.pass } }
   topology: { node1: [[bmc1]] }
 alerts: {}

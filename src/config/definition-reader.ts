@@ -87,7 +87,7 @@ export function readDefinition(
     advertIntervalMs: sections.messaging.settings.advertIntervalMs,
     properties: sections.properties.sets,
     propertySpans: sections.properties.spans,
-    resourceDefaults: sections.defaults.resourceDefaults,
+    ...sections.defaults,
     spanOf: (id) => context.ids.get(id),
     resources,
     templates,

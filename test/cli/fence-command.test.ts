@@ -45,6 +45,14 @@ describe("fence", () => {
     expect((await run("fence off node2 --yes")).err).toContain("within 0.05 s");
   });
 
+  test.each(["test node2", "reboot node2 --yes"])("%s warns if fencing is off", async (words) => {
+    daemon.answers.fence = { ok: true, result: done };
+    expect((await run(`fence ${words}`)).err).toBe("");
+    daemon.status = report({ fencing: { ...report().fencing, enabled: false } });
+    const { exit, err } = await run(`fence ${words}`);
+    expect([exit, err]).toEqual([0, expect.stringContaining("warning: fencing is off")]);
+  });
+
   test("does it with --yes and says how it went", async () => {
     daemon.answers.fence = { ok: true, result: done };
     const { exit, out } = await run("fence reboot node2 --yes");

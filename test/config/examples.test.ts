@@ -101,7 +101,7 @@ describe("example definitions", () => {
   test("the three-node example asks for fencing once its service is not harmless", () => {
     const text = readFileSync(join(ETC, "cluster.yaml"), "utf8");
     expect(codes(text)).toEqual([]);
-    expect(codes(text.replace(/.*harmless-twice.*\n/, ""))).toEqual(["FENCING_DISABLED"]);
+    expect(codes(text.replace(/.*harmless-twice.*\n/, ""))).toEqual(["FENCING_NOT_CHOSEN"]);
   });
 });
 

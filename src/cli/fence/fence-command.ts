@@ -209,6 +209,10 @@ function quorumCost({ nodes, quorum }: StatusReport, name: string): string {
   return ` Only ${left} of ${quorum.expected} votes would remain, and ${quorum.needed} are needed.`;
 }
 
+const FENCING_OFF = `warning: fencing is off, so the cluster itself never fences a lost node
+→ paceline property unset fencing-enabled
+`;
+
 async function ask(
   context: CliContext,
   action: "off" | "on" | "reboot" | "confirm" | "status" | "test",
@@ -227,7 +231,11 @@ async function ask(
       author,
       ...(staysOff && { staysOff }),
     } as const;
-    return await client.request(request, { timeoutMs });
+    const result = await client.request(request, { timeoutMs });
+    const isMisleading =
+      !status.fencing.enabled && action !== "confirm" && result.outcome !== "failed";
+    if (isMisleading) context.err(FENCING_OFF);
+    return result;
   });
   if (context.json) printJson(context, report);
   const detail = report.detail === undefined ? "" : `: ${plain(report.detail)}`;

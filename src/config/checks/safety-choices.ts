@@ -18,6 +18,8 @@ import { fencingLoopFindings } from "./fencing-loop-checks.ts";
 import { harmlessAdvice, harmlessFindings } from "./harmless-checks.ts";
 import { promotableIds } from "./resource-checks.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
+import { unusedFencingFindings } from "./unused-fencing.ts";
+import { tieBreakersIn, unusedTieBreakerFindings } from "./unused-tie-breakers.ts";
 import { watchdogFindings, watchdogWaitIn } from "./watchdog-checks.ts";
 
 export interface SafetyDecision {
@@ -71,7 +73,7 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
   const quorum = decideTwoNode(facts, fencingEnabled);
   const pings = pingFindings(facts, choices);
   // These findings already mention the lack of fencing.
-  const isReported = openSplit || pings.length > 0;
+  const isReported = openSplit || pings.length > 0 || (!facts.simulation && hasDevices);
   const findings = [
     ...(openSplit ? splitFindings(facts) : []),
     ...ignoreFindings(facts, given.noQuorum, fencingEnabled),
@@ -79,6 +81,8 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
     ...evenSplitFindings(facts, choices),
     ...watchdogFindings(facts, fencingEnabled),
     ...fencingFindings(facts, choices, hasDevices, isReported),
+    ...unusedFencingFindings(facts, fencingEnabled),
+    ...unusedTieBreakerFindings(facts, choices),
     ...fencingLoopFindings(facts),
     ...harmlessFindings(exclusivePrimitives(facts.resources), facts),
   ];
@@ -138,8 +142,7 @@ function isSplitOpen(facts: SafetyFacts, fencingEnabled: boolean): boolean {
 }
 
 function hasTieBreaker(quorum: QuorumSettings): boolean {
-  if (quorum.autoTieBreaker || quorum.pingTargets.length > 0) return true;
-  return quorum.disk !== undefined || quorum.arbiter !== undefined;
+  return tieBreakersIn(quorum).length > 0;
 }
 
 /** Both sides of a split may reach a ping target, so it can exclude a side but never choose one. */

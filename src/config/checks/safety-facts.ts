@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/units.ts";
 import type { FencingSettings } from "../../model/definition/definition.ts";
 import type {
+  Constraint,
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
@@ -21,6 +22,8 @@ export interface SafetyFacts {
   readonly resources: readonly ResourceDefinition[];
   readonly templates: readonly PrimitiveDefinition[];
   readonly resourceDefaults: readonly AttributeSet[];
+  readonly operationDefaults: readonly AttributeSet[];
+  readonly constraints: readonly Constraint[];
   spanOf(resource: string): Span | undefined;
   /** True when simulating a Pacemaker cluster, whose fence devices are resources. */
   readonly simulation: boolean;

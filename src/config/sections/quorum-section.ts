@@ -5,6 +5,7 @@ import type { LoadContext } from "../values/load-context.ts";
 import { MapFields } from "../values/map-fields.ts";
 import { listHint } from "../values/value-hints.ts";
 import { quote, readMap, type Word } from "../values/value-readers.ts";
+import type { Span } from "../yaml/source-text.ts";
 import type { YamlEntry } from "../yaml/yaml-tree.ts";
 import type { NodeSource } from "./nodes-section.ts";
 import { readTieBreakerSite } from "./tie-breaker-site.ts";
@@ -14,6 +15,7 @@ const ARBITER_PORT = 7799;
 
 export interface QuorumSource {
   readonly settings: QuorumSettings;
+  readonly span: Span | undefined;
   /** True if the definition sets `two-node` explicitly. */
   readonly twoNodeGiven: boolean;
   readonly waitForAllGiven: boolean;
@@ -62,6 +64,7 @@ export function readQuorum(
   checkQuorum(context, fields, settings, nodes);
   return {
     settings,
+    span: entry?.keySpan,
     twoNodeGiven: twoNode !== undefined,
     waitForAllGiven: waitForAll !== undefined,
   };

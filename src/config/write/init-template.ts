@@ -149,21 +149,21 @@ function bmcLines(name: string, { bmcs }: InitAnswers): string[] {
   ];
 }
 
+/** Leaves `fencing-enabled` unset, so that adding a device turns fencing on. */
 function propertyLines(split: SplitChoice | undefined, answers: InitAnswers): string[] {
   if (answers.nodes.length < 2 || split === "fencing") return [];
-  const lines = ["properties:"];
-  if (split === "ping") lines.push("  no-quorum-policy: ignore");
-  if (split === "ignore") {
-    lines.push(
-      "  # Both nodes continue if they lose each other, and addresses are then active twice.",
-    );
-    lines.push("  no-quorum-policy: ignore");
-  }
-  lines.push(
-    "  # Nothing powers a hanging node off: don't let two nodes write to one disk like this.",
-  );
-  lines.push("  fencing-enabled: false");
-  return lines;
+  const unfenced = [
+    "# Nothing powers a hanging node off until you add fence devices (paceline help fencing).",
+    "# Until then, don't let two nodes write to one disk.",
+  ];
+  if (split !== "ping" && split !== "ignore") return unfenced;
+  return [
+    ...unfenced,
+    "properties:",
+    "  # Both nodes may continue if they lose each other, and addresses are then active twice.",
+    "  # Remove this when you add a third node, another tie-breaker or fencing.",
+    "  no-quorum-policy: ignore",
+  ];
 }
 
 function resourceLines(vip: string | undefined): string[] {

@@ -77,7 +77,7 @@ export function propertiesFor(nodeCount: number, remarks: string[]): Plain {
   remarks.push(
     "- the last remaining node has no quorum and serves nothing; to behave like keepalived, set no-quorum-policy: ignore",
   );
-  return { "no-quorum-policy": "stop", "fencing-enabled": "false" };
+  return { "no-quorum-policy": "stop" };
 }
 
 function nodesOf(

@@ -2,7 +2,7 @@
 cluster: vi-1
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2, node3: 10.77.0.3 }
 messaging: { transport: unicast }
-properties: { no-quorum-policy: stop, fencing-enabled: false }
+properties: { no-quorum-policy: stop }
 resources:
   VI_1:
     {
