@@ -214,7 +214,12 @@ export class RealWorld implements World {
         this.#runs.set(this.#checkRunId, resolve);
         this.executor?.run({ ...command, runId: this.#checkRunId });
       });
-    return await checkSetups({ node, runDir, paths, run }, request.setups);
+    const { tryChecks } = await import("./check-trial.ts");
+    const results = await Promise.all([
+      checkSetups({ node, runDir, paths, run }, request.setups),
+      tryChecks(node, request.checks ?? []),
+    ]);
+    return results.flat();
   }
   kill(runId: number): void {
     this.executor?.kill(runId);

@@ -19,6 +19,7 @@ import { OCF } from "../model/agents/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/agents/operation.ts";
 import type { ResourceCheck, ResourceSetup, SetupProblem } from "../model/agents/resource-check.ts";
 import type { AgentName } from "../model/definition/policy-definition.ts";
+import { commandProblem } from "./check-trial.ts";
 
 export interface CheckingHost {
   readonly node: string;
@@ -31,6 +32,8 @@ export interface CheckingHost {
 /** For all resources together. The node that forwards the request waits twice as long. */
 const LIMIT_MS: Millis = 10_000;
 const AT_ONCE = 3;
+/** A command that runs this long could be executed. */
+const COMMAND_MS: Millis = 1_000;
 const VALIDATE = "validate-all";
 
 /**
@@ -89,7 +92,8 @@ class ResourceChecker {
       (await this.#missingUnit(setup)) ??
       this.#missingAgent(agent) ??
       this.#missingFile(setup) ??
-      (await this.#missingInterface(setup));
+      (await this.#missingInterface(setup)) ??
+      (await this.#brokenCheck(setup));
     if (missing !== undefined) return { ...NOT_RUN, problems: [missing] };
     if (this.#remainingMs() <= 0) return { ...NOT_RUN, unchecked: "time-limit" };
     if (agent.class !== "ocf" && agent.class !== "exec") return NOT_RUN;
@@ -140,6 +144,16 @@ class ResourceChecker {
       message: `there is no interface ${nic}`,
       hint: "`ip link` lists them",
     };
+  }
+
+  /** The agent `service` waits in its start until the check passes. */
+  async #brokenCheck(setup: ResourceSetup): Promise<SetupProblem | undefined> {
+    const command = setup.params["check"];
+    if (!command || formatAgentName(setup.agent) !== "ocf:paceline:service") return undefined;
+    const { env, timeoutMs } = this.#command(setup, "monitor");
+    if (timeoutMs <= 0) return undefined;
+    const problem = await commandProblem(command, env, Math.min(timeoutMs, COMMAND_MS));
+    return problem?.code === "CHECK_NOT_EXECUTABLE" ? problem : undefined;
   }
 
   #describe(agent: AgentName): Promise<AgentMetaData | undefined> {

@@ -142,6 +142,21 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
         "nic?": "string",
       },
     },
+    "checks?": {
+      listOf: {
+        kind: { oneOf: ["check", "server-check"] },
+        name: "string",
+        probe: {
+          fields: {
+            kind: "string",
+            timeoutMs: "integer",
+            "command?": "string",
+            "targets?": "strings",
+          },
+        },
+        "env?": "string-map",
+      },
+    },
   },
   recover: { author: "string" },
   "recover-cluster": { off: "strings", author: "string", "dryRun?": "boolean" },

@@ -1,4 +1,7 @@
-import { beforeEach, expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { maskDefinition } from "../../src/config/yaml/definition-secrets.ts";
 import { FEATURES } from "../../src/model/cluster/feature.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
@@ -40,6 +43,16 @@ test("older and absent nodes are not asked, and are reported as unchecked", asyn
   app on node3: unchecked, because the node is offline
 `);
   expect(daemon.requests.filter(({ method }) => method === "check-resources")).toHaveLength(1);
+});
+
+test("a daemon of 0.4 ignores health checks, so they are unchecked there", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "paceline-review-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "new.yaml"), `${TEXT}checks: { up: { command: "true" } }\n`);
+  daemon.answers["check-resources"] = { ok: true, result: [] };
+  expect((await run(`config apply ${directory}/new.yaml`)).out).toContain(
+    "check up on node1, node2: unchecked, because a daemon runs an earlier release",
+  );
 });
 
 test("a node that does not answer does not prevent the change", async () => {

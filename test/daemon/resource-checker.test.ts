@@ -65,6 +65,16 @@ test.each<[string, Partial<ResourceSetup>, string[]]>([
   expect(check?.problems.map(({ code }) => code)).toEqual(codes);
 });
 
+test.each([
+  ["no-such-program", ["CHECK_NOT_EXECUTABLE"]],
+  ["false", []],
+])("tries the check `%s` of a service", async (check, codes) => {
+  const setup = { ...install("exit 0", "service"), params: { device: "a", check } };
+  const [result] = await checkSetups(host(), [setup]);
+  const found = result?.problems.map(({ code }) => code);
+  expect(found?.filter((code) => code.startsWith("CHECK"))).toEqual(codes);
+});
+
 test.skipIf(lacks("ip"))("reports a missing interface", async () => {
   const [check] = await checkSetups(host(), [{ ...install("exit 0"), nic: "eht0" }]);
   expect(check?.problems.map(({ code }) => code)).toEqual(["INTERFACE_MISSING"]);

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { connectControl } from "../../src/io/control/control-client.ts";
@@ -49,6 +49,25 @@ describe.skipIf(lacks(NAMESPACES, IPADDR2))("checks before a commit", { timeout:
     expect(await lab.node("node2").report()).toMatchObject({
       definition: { version: 1 },
       failures: [],
+    });
+  });
+
+  test("refuse a required check that no node can execute, and warn if one node cannot", async () => {
+    const apply = async (command: string) => {
+      const text = (await run("config show")).out.replace("[ip, app]", "[ip, app], requires: up");
+      const file = join(lab.directory, "edited.yaml");
+      writeFileSync(file, `${text}checks: { up: { command: '${command}' } }\n`);
+      return await run(`config apply ${file} --dry-run`);
+    };
+    expect(await apply("/usr/bin/ture")).toMatchObject({
+      exit: 5,
+      err: expect.stringContaining(
+        "stop ip, app permanently, because no eligible node could execute the check up",
+      ),
+    });
+    expect(await apply("test $PACELINE_NODE = node1 || ture")).toMatchObject({
+      exit: 0,
+      err: expect.stringContaining("check up on node2: the check cannot be executed"),
     });
   });
 

@@ -3,6 +3,7 @@ import { applyOverrides } from "../../cib/override-policy.ts";
 import { findRenames } from "../../config/rename/find-renames.ts";
 import { isSameAgent } from "../../model/agents/agent-name.ts";
 import type {
+  CheckResourcesRequest,
   ResourceCheck,
   ResourceSetup,
   SetupProblem,
@@ -20,11 +21,14 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { startOrder } from "../../policy/ordering/start-order.ts";
 import { type ResourceSetups, resourceSetups } from "../../policy/resource-setups.ts";
+import { checksToTry, type StuckAttribute, stuckAttributes } from "./check-impact.ts";
 
 export interface CertainOutage {
   /** The resources that no node could start. */
   readonly broken: readonly string[];
-  /** The running resources that would stop and stay stopped. */
+  /** The checks that cannot be executed: `NAME`, or `of SERVICE` for those of servers. */
+  readonly brokenChecks: readonly string[];
+  /** The running resources that would stop and stay stopped, lose their promotion, or have no server to forward to. */
   readonly lost: readonly string[];
 }
 
@@ -33,13 +37,16 @@ const PREVENTS_START: ReadonlySet<SetupProblem["code"]> = new Set([
   "UNIT_MISSING",
   "INTERFACE_MISSING",
   "FILE_MISSING",
+  "CHECK_NOT_EXECUTABLE",
 ]);
 
 /** Node attributes that keep resources off a node only for a while. */
 const TEMPORARY = /^(standby$|maintenance$|fail-count-|last-failure-|interface-fault-)/;
 
-/** Decides which resources an edit requires to be checked, and what the results mean for those that run. */
+/** Decides which resources and checks an edit requires to be checked, and what the results mean for those that run. */
 export class EditImpact {
+  readonly #old: Definition;
+  readonly #next: Definition;
   readonly #policy: PolicyDefinition;
   readonly #report: StatusReport;
   readonly #status: ClusterStatus;
@@ -50,11 +57,27 @@ export class EditImpact {
   constructor(old: Definition, next: Definition, report: StatusReport) {
     const [before, after] = [old.policy, next.policy];
     this.#newNames = newNames(findRenames(old, next), "resource");
+    this.#old = old;
+    this.#next = next;
     this.#policy = after;
     this.#report = report;
     this.#status = healthyStatus(after, before, report);
     this.#before = resourceSetups(before, healthyStatus(before, before, report), report.at);
     this.#after = resourceSetups(after, this.#status, report.at);
+  }
+
+  /** One request for each node that has something to check. */
+  requests(): Required<CheckResourcesRequest>[] {
+    const byNode = this.setupsToCheck();
+    const checks = checksToTry(this.#old, this.#next);
+    return this.#members()
+      .map((node) => ({
+        method: "check-resources" as const,
+        node,
+        setups: byNode.get(node) ?? [],
+        checks,
+      }))
+      .filter(({ setups }) => setups.length + checks.length > 0);
   }
 
   /** For each node, the resources that are new or changed there, or that must leave their current node. */
@@ -82,32 +105,79 @@ export class EditImpact {
   }
 
   /**
-   * Plans a cold start of the new definition twice: as it is, and with each resource banned where it cannot start.
-   * The difference therefore follows groups and constraints, and excludes what the edit stops on purpose.
+   * Plans a cold start of the new definition twice: as it is, and with each resource banned where it cannot start and
+   * each check failing where it cannot be executed. The difference therefore follows groups and constraints, and
+   * excludes what the edit stops on purpose.
    */
-  certainOutage(checks: readonly ResourceCheck[]): CertainOutage | undefined {
+  certainOutage(results: readonly ResourceCheck[]): CertainOutage | undefined {
+    const checks = results.filter(({ kind }) => kind === undefined);
     const failing = checks.filter((check) => this.#cannotStart(check, checks));
-    if (failing.length === 0) return undefined;
+    const stuck = stuckAttributes(this.#next, results);
+    if (failing.length === 0 && stuck.length === 0) return undefined;
     const { overrides, resources, at } = this.#report;
     const lasting = overrides.filter(({ kind }) => !["standby", "ban", "migrate"].includes(kind));
     const { policy } = applyOverrides(this.#policy, lasting, at);
-    const intended = this.#started(policy);
-    const possible = this.#started({
-      ...policy,
-      constraints: [...policy.constraints, ...failing.map(banOf)],
-    });
+    const intended = this.#planned("start", policy, []);
+    const constraints = [...policy.constraints, ...failing.map(banOf)];
+    const possible = this.#planned("start", { ...policy, constraints }, stuck);
     const staysDown = (id: string): boolean => intended.has(id) && !possible.has(id);
+    const unserved = [...this.#neverPromoted(policy, stuck), ...this.#withoutServers(stuck)];
+    const isLost = (id: string): boolean =>
+      staysDown(id) || (intended.has(id) && unserved.includes(id));
     const running = resources.filter(({ nodes, failed }) => nodes.length > 0 && !failed);
     const broken = namesIn(failing).filter(staysDown);
-    const lost = namesIn(running).filter((id) => staysDown(this.#newNames.get(id) ?? id));
-    return broken.length > 0 && lost.length > 0 ? { broken, lost } : undefined;
+    const brokenChecks = [
+      ...new Set(stuck.map(({ name, service }) => (service ? `of ${name}` : name))),
+    ];
+    const lost = namesIn(running).filter((id) => isLost(this.#newNames.get(id) ?? id));
+    const hasCause = broken.length + brokenChecks.length > 0;
+    return hasCause && lost.length > 0 ? { broken, brokenChecks, lost } : undefined;
   }
 
-  #started(policy: PolicyDefinition): Set<string> {
-    const starts = plan(policy, this.#status, this.#report.at).actions.filter(
-      ({ kind, operation }) => kind === "resource" && operation === "start",
+  /** The resources that get this operation in a cold start. */
+  #planned(
+    wanted: "start" | "promote",
+    policy: PolicyDefinition,
+    stuck: readonly StuckAttribute[],
+  ): Set<string> {
+    const nodes = this.#status.nodes.map((node) => {
+      const attributes = new Map(node.attributes);
+      for (const each of stuck)
+        if (each.node === node.name) attributes.set(each.attribute, String(each.value));
+      return { ...node, attributes };
+    });
+    const actions = plan(policy, { ...this.#status, nodes }, this.#report.at).actions.filter(
+      ({ kind, operation }) => kind === "resource" && operation === wanted,
     );
-    return new Set(starts.map(({ resource = "" }) => resourceIdOf(resource)));
+    return new Set(actions.map(({ resource = "" }) => resourceIdOf(resource)));
+  }
+
+  /** Counts only checks that no node can execute, because agents may move their promotion scores to any node. */
+  #neverPromoted(policy: PolicyDefinition, stuck: readonly StuckAttribute[]): string[] {
+    const everywhere = stuck.filter(({ attribute }) =>
+      isStuckOn(this.#members(), attribute, stuck),
+    );
+    if (everywhere.length === 0) return [];
+    const possible = this.#planned("promote", policy, everywhere);
+    return [...this.#planned("promote", policy, [])].filter((id) => !possible.has(id));
+  }
+
+  /** The addresses of existing services for which no eligible node could find a working server. */
+  #withoutServers(stuck: readonly StuckAttribute[]): string[] {
+    const empty = stuck.filter(({ value }) => value === 0);
+    return empty.flatMap(({ service, attribute }) => {
+      if (service === undefined) return [];
+      const { address, port, protocol, resource } = service;
+      const isOld = this.#old.services?.some(
+        (each) => each.address === address && each.port === port && each.protocol === protocol,
+      );
+      const eligible = [...(this.#after.get(resource)?.keys() ?? [])];
+      return isOld && isStuckOn(eligible, attribute, empty) ? resource : [];
+    });
+  }
+
+  #members(): string[] {
+    return this.#policy.nodes.filter(({ type }) => type === "member").map(({ name }) => name);
   }
 
   #cannotStart(check: ResourceCheck, all: readonly ResourceCheck[]): boolean {
@@ -155,6 +225,16 @@ export class EditImpact {
       (old === undefined || Boolean(old[parameter] || old[`${parameter}-file`]));
     return validation === "failed" && problems.some(isNew);
   }
+}
+
+function isStuckOn(
+  nodes: readonly string[],
+  attribute: string,
+  stuck: readonly StuckAttribute[],
+): boolean {
+  return nodes.every((node) =>
+    stuck.some((each) => each.node === node && each.attribute === attribute),
+  );
 }
 
 function namesIn(rows: readonly { readonly resource: string }[]): string[] {

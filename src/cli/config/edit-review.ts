@@ -2,8 +2,8 @@ import { loadDefinition } from "../../config/load-definition.ts";
 import { definitionSecrets } from "../../config/yaml/definition-secrets.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type {
+  CheckResourcesRequest,
   ResourceCheck,
-  ResourceSetup,
   UncheckedReason,
 } from "../../model/agents/resource-check.ts";
 import { confirmStoppedCommand } from "../../model/agents/stop-block.ts";
@@ -29,7 +29,7 @@ export interface EditReview {
 const NOTHING_TO_REVIEW: EditReview = { checks: [], hasNewWarning: async () => false };
 
 /**
- * Has the nodes check the new and changed resources of a valid definition, and prints their warnings. Throws if the
+ * Has the nodes check the new and changed resources and checks of a valid definition, and prints their warnings. Throws if the
  * edit is certain to take a running resource down.
  */
 export async function reviewEdit(context: CliContext, source: CheckedSource): Promise<EditReview> {
@@ -96,7 +96,7 @@ async function checkOnNodes(
     const report = await client.request({ method: "status" });
     const impact = new EditImpact(before, after, report);
     const answers = await Promise.all(
-      [...impact.setupsToCheck()].map(([node, setups]) => askNode(client, report, node, setups)),
+      impact.requests().map((request) => askNode(client, report, request)),
     );
     // The daemons do not know all secrets of the new text yet.
     const checks = new SecretValues(definitionSecrets(text).distinctive).inData(answers.flat());
@@ -122,12 +122,14 @@ function blockReminders({ resources }: StatusReport): Set<string> {
 async function askNode(
   client: ControlClient,
   report: StatusReport,
-  node: string,
-  setups: readonly ResourceSetup[],
+  request: Required<CheckResourcesRequest>,
 ): Promise<readonly ResourceCheck[]> {
-  const leftOut = (unchecked: UncheckedReason): ResourceCheck[] =>
-    setups.map(({ resource }) => ({
-      resource,
+  const { node, setups, checks } = request;
+  const ofChecks = checks.map(({ kind, name }) => ({ resource: name, kind }));
+  const all = [...setups.map(({ resource }) => ({ resource })), ...ofChecks];
+  const leftOut = (unchecked: UncheckedReason, subjects = all): ResourceCheck[] =>
+    subjects.map((subject) => ({
+      ...subject,
       node,
       validation: "not-run",
       problems: [],
@@ -140,7 +142,9 @@ async function askNode(
     return leftOut(isKnown ? "older-release" : "no-answer");
   }
   try {
-    return await client.request({ method: "check-resources", node, setups });
+    const results = await client.request(request);
+    const triesChecks = results.some(({ kind }) => kind !== undefined);
+    return triesChecks ? results : [...results, ...leftOut("older-release", ofChecks)];
   } catch (error) {
     const { code } = shownError(error);
     if (code === "UNKNOWN_METHOD") return leftOut("older-release");
@@ -148,10 +152,17 @@ async function askNode(
   }
 }
 
-function refusal({ broken, lost }: CertainOutage, checks: readonly ResourceCheck[]): CliError {
-  const message = `this change would stop ${lost.join(", ")} permanently, because no node could start ${broken.join(", ")}: nothing was changed`;
+function refusal(outage: CertainOutage, checks: readonly ResourceCheck[]): CliError {
+  const { broken, brokenChecks, lost } = outage;
+  const causes = [
+    ...(broken.length > 0 ? [`no node could start ${broken.join(", ")}`] : []),
+    ...(brokenChecks.length > 0
+      ? [`no eligible node could execute the check ${brokenChecks.join(", ")}`]
+      : []),
+  ];
+  const message = `this change would stop ${lost.join(", ")} permanently, because ${causes.join(", and ")}: nothing was changed`;
   const hint = `correct the definition or the nodes; to apply it as it is, first stop what it would stop: paceline resource stop ${lost[0]}`;
   return Object.assign(new CliError("CERTAIN_OUTAGE", message, hint), {
-    details: { broken, lost, checks },
+    details: { ...outage, checks },
   });
 }

@@ -12,15 +12,27 @@ const LINE_MAX = 100;
 
 const DRAIN_MS = 100;
 
-/**
- * Runs a check's command. Resolves with the reason for a failure, or undefined if it passed.
- * Background processes are killed at a timeout, and otherwise left running. Never rejects.
- */
+export interface CommandResult {
+  readonly code: number | null;
+  /** The reason for a failure. */
+  readonly complaint?: string;
+}
+
+/** Resolves with the reason why a check's command failed, or undefined if it passed. */
 export async function complaintOf(
   command: string,
   env: Readonly<Record<string, string>>,
   timeoutMs: Millis,
 ): Promise<string | undefined> {
+  return (await runCheckCommand(command, env, timeoutMs)).complaint;
+}
+
+/** Background processes are killed at a timeout, and otherwise left running. Never rejects. */
+export async function runCheckCommand(
+  command: string,
+  env: Readonly<Record<string, string>>,
+  timeoutMs: Millis,
+): Promise<CommandResult> {
   const output = new OutputTail(OUTPUT_MAX);
   const { code, signal, killedFor, startError } = await runProgram(["sh", "-c", command], {
     env: { ...process.env, ...env },
@@ -32,11 +44,11 @@ export async function complaintOf(
     drainMs: DRAIN_MS,
     keepsPipesOpen: true,
   });
-  if (code === 0) return undefined;
+  if (code === 0) return { code };
   const lastLine = output.text().trim().split("\n").at(-1)?.trim() ?? "";
   const shown = maskSecrets(lastLine, { command }).slice(0, LINE_MAX);
   const ending =
     startError?.message ?? (code === null ? `killed by ${signal}` : `exit code ${code}`);
   const how = killedFor === "timeout" ? `it had not ended after ${spanText(timeoutMs)}` : ending;
-  return shown === "" ? how : `${how}: ${shown}`;
+  return { code, complaint: shown === "" ? how : `${how}: ${shown}` };
 }

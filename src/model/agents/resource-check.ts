@@ -1,3 +1,4 @@
+import type { CheckSettings } from "../definition/definition.ts";
 import type { AgentName } from "../definition/policy-definition.ts";
 
 /** A resource as its agent would see it on one node. */
@@ -11,18 +12,32 @@ export interface ResourceSetup {
   readonly nic?: string;
 }
 
+/** A health check to run once. */
+export interface CheckSetup {
+  readonly kind: "check" | "server-check";
+  /** The name of the check, or the id of the server. */
+  readonly name: string;
+  readonly probe: CheckSettings;
+  /** The variables that the command of a server's check gets. */
+  readonly env?: Readonly<Record<string, string>>;
+}
+
 /**
- * Asks a node whether it could run these resources. This runs agents as root with the caller's parameters, so the
- * read group must never be allowed to send it.
+ * Asks a node whether it could run these resources and checks. This runs agents and commands as root with the caller's
+ * parameters, so the read group must never be allowed to send it.
  */
 export interface CheckResourcesRequest {
   readonly method: "check-resources";
   readonly node: string;
   readonly setups: readonly ResourceSetup[];
+  /** Release 0.4 ignores these, and returns no results for them. */
+  readonly checks?: readonly CheckSetup[];
 }
 
 export interface ResourceCheck {
+  /** With `kind`, the `name` of a `CheckSetup`. */
   readonly resource: string;
+  readonly kind?: CheckSetup["kind"];
   readonly node: string;
   /** The result of the agent's `validate-all`. */
   readonly validation: "passed" | "failed" | "not-run";
@@ -46,7 +61,9 @@ export interface SetupProblem {
     | "FILE_MISSING"
     | "UNKNOWN_PARAM"
     | "MISSING_PARAM"
-    | "VALIDATION_FAILED";
+    | "VALIDATION_FAILED"
+    | "CHECK_NOT_EXECUTABLE"
+    | "CHECK_FAILS";
   readonly message: string;
   readonly hint: string;
   readonly parameter?: string;

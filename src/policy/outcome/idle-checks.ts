@@ -30,7 +30,7 @@ const PLANNED_MAX = 2_000;
  */
 export function idleChecks(definition: PolicyDefinition, now: WallTime): IdleCheck[] {
   const { passedChecks = new Map<string, string>() } = definition;
-  const asked = attributesIn(definition);
+  const asked = attributesIn(definition.constraints);
   const attributes = [...passedChecks.keys()].filter((name) => asked.has(name));
   const least = attributes.length * definition.resources.length;
   if (attributes.length === 0 || least > PLANNED_MAX) return [];
@@ -103,7 +103,7 @@ function failing(status: ClusterStatus, node: string, attribute: string): Cluste
 }
 
 /** Returns the node attributes that location rules refer to. */
-function attributesIn({ constraints }: PolicyDefinition): ReadonlySet<string> {
+export function attributesIn(constraints: PolicyDefinition["constraints"]): ReadonlySet<string> {
   const found = new Set<string>();
   const add = (condition: Rule | Expression): void => {
     if ("conditions" in condition) for (const each of condition.conditions) add(each);

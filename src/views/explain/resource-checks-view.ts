@@ -14,7 +14,7 @@ const NAMES_MAX = 8;
 /** The problems that the nodes found. */
 export function checkWarningLines(checks: readonly ResourceCheck[], paint: Paint): string[] {
   const rows = checks.flatMap((check) =>
-    check.problems.map((problem) => ({ ...check, ...problem })),
+    check.problems.map((problem) => ({ ...check, ...problem, resource: subjectOf(check) })),
   );
   return merged(rows).flatMap(([subject, { code, message, hint }]) => [
     `${paint("yellow", "warning:")} ${subject}: ${plain(message)} ${paint("dim", `[${code}]`)}`,
@@ -25,16 +25,26 @@ export function checkWarningLines(checks: readonly ResourceCheck[], paint: Paint
 /** The result of every check, including those that were left out. */
 export function checkSummaryLines(checks: readonly ResourceCheck[]): string[] {
   if (checks.length === 0) return [];
-  const rows = checks.map((check) => ({ ...check, message: resultOf(check) }));
+  const rows = checks.map((check) => ({
+    ...check,
+    resource: subjectOf(check),
+    message: resultOf(check),
+  }));
   return [
     "checks on the nodes:",
     ...merged(rows).map(([subject, { message }]) => `  ${subject}: ${message}`),
   ];
 }
 
-function resultOf({ unchecked, problems, validation }: ResourceCheck): string {
+function subjectOf({ kind, resource }: ResourceCheck): string {
+  if (kind === undefined) return resource;
+  return kind === "check" ? `check ${resource}` : `the check of ${resource}`;
+}
+
+function resultOf({ kind, unchecked, problems, validation }: ResourceCheck): string {
   if (unchecked !== undefined) return `unchecked, because ${UNCHECKED[unchecked]}`;
   if (problems.length > 0) return "see the warnings";
+  if (kind !== undefined) return kind === "check" ? "passes" : "can be executed";
   return validation === "passed" ? "validate-all passed" : "installed";
 }
 
