@@ -289,6 +289,8 @@ describe("bridges", () => {
     mkdirSync(bin, { recursive: true });
     const show = `LoadState=${load}\nActiveState=${active}\nResult=success`;
     script("bin/systemctl", `[ "$1" = show ] && echo "${show}"\nexit 0`);
+    // Keeps the agent from creating its drop-in on this machine.
+    script("bin/mkdir", "exit 1");
     expect(helper("systemd-unit", [action, "pcl-test-unit"], bin)).toBe(expected);
   });
 });
