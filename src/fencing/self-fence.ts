@@ -66,6 +66,7 @@ const FEEDS = 4;
  * 4. While resources are active, the device is closed only after `promisedMs` has been committed as 0.
  *    That includes a change of the timeout, since the device may not open again.
  * 5. Once the node is condemned, the watchdog is neither fed nor disarmed.
+ * 6. A daemon that may feed it does so once more as it exits, so that its successor has the whole timeout.
  */
 export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
   #facts: Facts = { kind: "facts", fireMs: undefined, quorate: false, idle: false };
@@ -131,7 +132,8 @@ export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
         if (!this.isCondemned && (runsNothing || (input.kind === "left" && !isRecorded)))
           return this.#disarm();
         const order = { kind: "keep-deadline" } as const;
-        return this.state === "starving" ? [{ kind: "watchdog", order }] : [];
+        if (this.state === "starving") return [{ kind: "watchdog", order }];
+        return input.kind === "exit" ? [...this.#feed(now, true), ...this.#deadlineNote()] : [];
       }
       case "condemned": {
         if (this.isCondemned || this.#armedMs === undefined) return [];
@@ -148,6 +150,14 @@ export class SelfFence implements Machine<SelfFenceInput, SelfFenceOutput> {
   #overdueAt(): Instant | undefined {
     if (this.#condemnedAt === undefined || !this.#device?.proves) return undefined;
     return this.#condemnedAt + 2 * this.#device.fireMs;
+  }
+
+  /** A hardware timeout cannot be extended for a restart. */
+  #deadlineNote(): SelfFenceOutput[] {
+    if (this.state !== "fed" || this.#device?.how !== "hardware") return [];
+    const { fireMs } = this.#device;
+    const message = `the watchdog resets this node in ${fireMs / 1_000} s unless a new daemon has quorum by then`;
+    return [note("warn", "watchdog-deadline", message, { ms: fireMs })];
   }
 
   #learn(device: WatchdogState): SelfFenceOutput[] {

@@ -74,6 +74,14 @@ describe("who feeds the watchdog", () => {
     },
   );
 
+  test("an exit gives the next daemon the whole timeout, but only with quorum", () => {
+    const [fed, starving] = [new SelfFence(), new SelfFence()];
+    for (const fence of [fed, starving]) fence.step(0, facts(true, false));
+    starving.step(10, facts(false, false));
+    expect(orders(fed, 900, { kind: "exit" })).toEqual(["feed"]);
+    expect(orders(starving, 900, { kind: "exit" })).toEqual(["keep-deadline"]);
+  });
+
   test("not wanted any more, or left: it is disarmed; without quorum it is not", () => {
     const fence = new SelfFence();
     fence.step(0, facts(true, false));

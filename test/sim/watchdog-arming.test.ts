@@ -220,3 +220,13 @@ describe("fence reboot with a watchdog alone", () => {
     expect(fence("reboot").detail).toContain("node1 disarmed its watchdog");
   });
 });
+
+test.each([0, 400, 800])("a restart has the time that status names, %i ms later too", (ms) => {
+  const { cluster, holder, acts, ask } = watchedCluster(ALONE);
+  const { fencing } = ask("node1", { method: "status" }) as StatusReport;
+  cluster.runFor(ms);
+  holder.upgradeDaemon(4_400);
+  cluster.runFor(12_000);
+  expect(acts).toEqual([]);
+  expect(fencing.watchdog?.restartMs).toBe(5_000);
+});

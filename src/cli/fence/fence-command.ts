@@ -95,12 +95,17 @@ export async function fenceStatus(
   return EXIT.ok;
 }
 
-function sayWatchdog(context: CliContext, { waitMs, here, state, counted }: WatchdogReport): void {
+function sayWatchdog(context: CliContext, report: WatchdogReport): void {
+  const { waitMs, here, state, counted, restartMs } = report;
   const who = counted.length === 0 ? "no node yet" : plain(counted.join(", "));
   context.out(
     `watchdog: a node without quorum resets itself; the others treat it as off after ${spanText(waitMs)}\n`,
   );
   context.out(`  relied on for: ${who}\n  this node: ${state}; ${plain(here)}\n`);
+  if (restartMs !== undefined)
+    context.out(
+      `  if the daemon restarts while resources run, this node is reset unless it has quorum again within ${spanText(restartMs)}\n`,
+    );
 }
 
 /** The results of device checks are lost when the DC changes. */

@@ -131,7 +131,8 @@ export function watchdogReport(
     device === undefined
       ? "not armed: this node has not had quorum yet"
       : watchdogWords(device.finding);
-  return { watchdog: { waitMs, here, state, counted: watchdogTargets(node) } };
+  const limit = device?.how === "hardware" && { restartMs: device.fireMs };
+  return { watchdog: { waitMs, here, state, counted: watchdogTargets(node), ...limit } };
 }
 
 /** Replaces the DC's watchdog in a status reply with that of this node. */

@@ -12,7 +12,7 @@ import type { LeaveSequence } from "../leadership/leave-sequence.ts";
  * 1. The node announces the restart to every member. Each records a deadline and confirms.
  * 2. Once all have confirmed, the daemon exits. Its guardian stops the resources after
  *    `GUARDED_MS`, unless a new daemon adopts them. The new daemon listens for its peers for the
- *    rest of that time before it acts alone.
+ *    rest of that time before it acts alone. A hardware watchdog may allow less (`self-fence.ts`).
  * 3. No coordinator plans or fences until the node rejoins in a later incarnation or `AWAITED_MS`
  *    have passed. After that the node is lost, and its guardian has stopped what it could. A node
  *    that appears unannounced in a later incarnation is also awaited: it has recovered from a crash

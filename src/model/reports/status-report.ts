@@ -315,6 +315,8 @@ export interface WatchdogReport {
   readonly state: "off" | "fed" | "starving";
   /** The nodes that are certain to be down after the wait. Watchdog fencing applies only to these. */
   readonly counted: readonly string[];
+  /** With watchdog hardware: the time until the reset if the daemon restarts while resources run here. */
+  readonly restartMs?: Millis;
 }
 
 export interface FencingDeviceReport {
