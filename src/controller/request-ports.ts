@@ -112,7 +112,8 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       node.events.add("questions", { kind: "ask", input, answer });
     },
     dropQuestions: () => node.events.add("questions", { kind: "drop" }),
-    withOverride: (override) => activeDefinition.withOverride(node.cib, override, node.wall()),
+    withOverride: (override, removed) =>
+      activeDefinition.withOverride(node.cib, override, node.wall(), removed),
     withDefinition: (next, carry) =>
       activeDefinition.withDefinition(carriedOver(node.cib, carry), next, node.wall()),
     olderNodes: () => node.olderNodes(),

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { newWatch } from "../../src/controller/revert/new-watch.ts";
 import { WatchJudge } from "../../src/controller/revert/watch-judge.ts";
+import type { Plan } from "../../src/model/reports/plan.ts";
 import type { ServiceReport } from "../../src/model/reports/service-report.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NOW, report, resource, STOPPED } from "../cli/report-fixture.ts";
@@ -16,6 +17,8 @@ resources:
 services:
   web: { listen: "10.0.0.100:80", servers: { a: "10.0.1.1:80" } }
 `;
+
+const IDLE: Plan = { actions: [], placements: [], summary: [], notices: [] };
 
 const ip = (more = {}): StatusReport => report({ resources: [resource("ip", more)] });
 const db = (role: "Promoted" | "Unpromoted"): StatusReport =>
@@ -35,7 +38,11 @@ test.each([
   expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   const next = loadDefinition(TEXT.replace(from, to)).definition!;
   const verdicts = (before: StatusReport, last: StatusReport) => {
-    const judge = new WatchJudge(newWatch(old!, next, before, []), NOW, next.policy);
+    const judge = new WatchJudge(
+      newWatch(old!, next, { status: before, plan: IDLE }, []),
+      NOW,
+      next.policy,
+    );
     return [
       judge.judge(0, down, true),
       judge.judge(1_000, last, true),

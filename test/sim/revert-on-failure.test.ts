@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { ControlReply } from "../../src/model/reports/control.ts";
+import { isServing } from "../../src/model/reports/serving-instances.ts";
 import {
   asked,
   dcOf,
@@ -97,6 +98,50 @@ test.each([
   const { apply, outcome } = running(...failing);
   expect(apply(text)).toMatchObject({ ok: true });
   expect(outcome()?.state).toBe("kept");
+});
+
+describe.each([
+  ["a failed start", EDITED],
+  [
+    "a rule that no node satisfies",
+    `${GOOD}constraints: { location: [{ resource: web, rule: not_defined site, score: -INFINITY }] }\n`,
+  ],
+])("rolls back after %s", (_name, text) => {
+  test.each(["moving", "recovering", "restarting"])("of a resource that is %s", (state) => {
+    const { cluster, apply, outcome } = running("start ip");
+    const holder = cluster.hosts.find(({ world }) => world.active().has("ip"))!;
+    for (const { world } of cluster.hosts) world.latencyMin = 1_000;
+    const common = { target: "web", author: "ann" };
+    const ban = {
+      ...common,
+      id: `ban:web:${holder.name}`,
+      kind: "ban",
+      node: holder.name,
+    } as const;
+    const expires = dcOf(cluster).wall() + 240_000;
+    const stop = { ...common, id: "stop:web", kind: "stop", expires } as const;
+    if (state === "recovering") holder.world.kill("ip");
+    else asked(cluster, { method: "override-set", override: state === "moving" ? ban : stop });
+    const isDown = () =>
+      !statusOf(cluster).resources.some((row) => row.group === "web" && isServing(row));
+    expect(cluster.runUntil(isDown, 10_000, 100)).toBe(true);
+    expect(apply(text)).toMatchObject({ ok: true });
+    if (state === "restarting") {
+      cluster.runUntil(() => cluster.observe(dcOf(cluster))?.settled === true, 10_000);
+      asked(cluster, { method: "override-remove", ids: [stop.id] });
+    }
+    expect(outcome()).toMatchObject({ state: "reverted" });
+  });
+});
+
+test("keeps an edit of a resource that stays stopped for a time", () => {
+  const { cluster, apply, outcome } = running("start ip");
+  const expires = dcOf(cluster).wall() + 3_600_000;
+  const override = { id: "stop:ip", kind: "stop", target: "ip", author: "ann", expires } as const;
+  asked(cluster, { method: "override-set", override });
+  cluster.runFor(1_000);
+  apply(EDITED);
+  expect(outcome()).toMatchObject({ state: "kept" });
 });
 
 test.each(["watching", "reverting"])("the next DC continues in the state %s", (state) => {

@@ -116,7 +116,12 @@ async function awaitReturn(
 }
 
 function stillDown({ resources, services }: ChangeWatch, report: StatusReport): string[] {
+  const isStoppedOnPurpose = (id: string): boolean =>
+    report.resources.some(
+      ({ resource, targetRole }) => resource === id && targetRole === "Stopped",
+    );
   const down = resources.flatMap(({ id, formerId = id, wasPromoted }) =>
+    isStoppedOnPurpose(formerId) ||
     servingInstances(report, formerId).some(({ role }) => !wasPromoted || role === "Promoted")
       ? []
       : formerId,

@@ -40,7 +40,8 @@ export interface RequestPorts {
   refuseWhatIf(request: WhatIfRequest): ControlFailure | undefined;
   forecastWorld(isLoss: boolean): ForecastWorld | undefined;
   forecastKey(): string | undefined;
-  withOverride(override: Override): PolicyDefinition;
+  /** The policy with one more override, and without those whose ids are `removed`. */
+  withOverride(override: Override | undefined, removed?: readonly string[]): PolicyDefinition;
   withDefinition(definition: Definition, carry?: CarryOver): PolicyDefinition;
   /** The nodes, present or not, that are not known to run this release. */
   olderNodes(): readonly string[];

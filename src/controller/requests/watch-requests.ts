@@ -20,11 +20,21 @@ export function withWatch(
     respond(refusal);
     return;
   }
-  requests.whatIf({ explain: true }, respond, (plan) => {
+  // `resource restart` stops a resource with an override that expires. The resource is meant to return.
+  const pauses = ports
+    .cib()
+    .overrides.flatMap(({ id, kind, expires }) =>
+      kind === "stop" && expires !== undefined ? id : [],
+    );
+  const resumed = pauses.length > 0 && { policy: ports.withOverride(undefined, pauses) };
+  requests.whatIf({ explain: true, ...resumed }, respond, (plan) => {
     if (plan === undefined || report.version === 0) {
       respond(
         fail("NOT_READY", "the DC does not know yet which resources serve", "try again soon"),
       );
-    } else then({ ...report, watch: newWatch(old, next, ports.report(plan), report.changes) });
+      return;
+    }
+    const unedited = { status: ports.report(plan), plan };
+    then({ ...report, watch: newWatch(old, next, unedited, report.changes) });
   });
 }

@@ -3,10 +3,11 @@ import { parseDuration } from "../../core/written-duration.ts";
 import type { ChangeWatch, WatchedResource } from "../../model/cluster/change-watch.ts";
 import type { CheckSettings, Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { SummaryRow } from "../../model/reports/plan.ts";
+import type { Plan, SummaryRow } from "../../model/reports/plan.ts";
 import { hasQuorum } from "../../model/reports/service-report.ts";
 import { servingInstances } from "../../model/reports/serving-instances.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { servedAfter } from "../forecast/plan-outcome.ts";
 import {
   type ConfiguredPrimitive,
   configuredPrimitives,
@@ -20,14 +21,22 @@ import {
 const OBSERVE_MARGIN_MS: Millis = 5_000;
 const OBSERVE_MAX_MS: Millis = 120_000;
 
-/** Selects what must work after an edit. `status` is from before the edit, and `changes` is its plan. */
+/** The cluster without the edit: its state, and the plan that it would carry out. */
+export interface Unedited {
+  readonly status: StatusReport;
+  readonly plan: Plan;
+}
+
+/** Selects what must work after an edit, whose plan is `changes`: whatever would have worked without it. */
 export function newWatch(
   old: Definition,
   next: Definition,
-  status: StatusReport,
+  unedited: Unedited,
   changes: readonly SummaryRow[],
 ): ChangeWatch {
   const [before, after] = [configuredPrimitives(old), configuredPrimitives(next)];
+  const { status, plan } = unedited;
+  const expected = expectedService(unedited);
   const checks = [
     ...changedItems(old.checks, next.checks),
     ...changedItems(next.checks, old.checks),
@@ -37,7 +46,8 @@ export function newWatch(
   );
   const families = familiesOf(next.policy);
   const affected = [
-    ...changes.map(({ resource = "" }) => resourceIdOf(resource)),
+    // An edit that cancels a planned start leaves no trace in its own plan.
+    ...[...changes, ...plan.summary].map(({ resource = "" }) => resourceIdOf(resource)),
     ...editedPrimitives(old, next).map(({ primitive }) => primitive.id),
     ...readersOf(
       next.policy,
@@ -46,17 +56,13 @@ export function newWatch(
     ...services.map(({ resource }) => resource),
     ...(differs(old.policy.operationDefaults, next.policy.operationDefaults) ? after.keys() : []),
   ].flatMap((id) => families.get(id) ?? []);
-  const removed = [...before].filter(
-    ([id]) => !after.has(id) && servingInstances(status, id).length > 0,
-  );
+  const removed = [...before].filter(([id]) => !after.has(id) && expected(id).instances > 0);
   const resources = [...new Set(affected)].flatMap((id): WatchedResource[] => {
     const formerId = before.has(id)
       ? undefined
       : removed.find(([, each]) => mayReplace(after.get(id)!, each))?.[0];
-    const serving = servingInstances(status, formerId ?? id);
-    if (serving.length === 0) return [];
-    const wasPromoted = serving.some(({ role }) => role === "Promoted");
-    return [{ id, ...(formerId && { formerId }), instances: serving.length, wasPromoted }];
+    const service = expected(formerId ?? id);
+    return service.instances === 0 ? [] : [{ id, ...(formerId && { formerId }), ...service }];
   });
   const serverChecks = services.flatMap(({ servers }) =>
     servers.flatMap(({ check }) => check ?? []),
@@ -72,6 +78,25 @@ export function newWatch(
     resources,
     services: services.map(({ name }) => name),
     observeMs: isEmpty ? 0 : Math.min(OBSERVE_MAX_MS, slowest + OBSERVE_MARGIN_MS),
+  };
+}
+
+/** Counts the instances that serve now or after the plan. One that is restarting or moving serves only after it. */
+function expectedService({
+  status,
+  plan,
+}: Unedited): (id: string) => Pick<WatchedResource, "instances" | "wasPromoted"> {
+  const served = servedAfter(plan);
+  return (id) => {
+    const serving = servingInstances(status, id);
+    const planned = plan.placements.filter(
+      ({ resource, next }) =>
+        served.has(id) && resourceIdOf(resource) === id && next.role !== "Stopped",
+    );
+    return {
+      instances: Math.max(serving.length, planned.length),
+      wasPromoted: served.get(id) === "Promoted" || serving.some(({ role }) => role === "Promoted"),
+    };
   };
 }
 

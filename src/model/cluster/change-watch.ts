@@ -3,7 +3,7 @@ import type { Millis } from "../../core/units.ts";
 /** The state of `--revert-on-failure`. It is stored with the version, so that any DC can continue. */
 export interface ChangeWatch {
   readonly state: WatchState;
-  /** The affected resources that were serving before the change. */
+  /** The affected resources that were serving before the change, or were about to. */
   readonly resources: readonly WatchedResource[];
   /** The affected balanced services that were working before the change. */
   readonly services: readonly string[];
