@@ -37,7 +37,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         if (parts.retries.routine.begins(output.plan)) break;
         noteServices(node, parts.planning.coordinator);
         noteReleaseWait(parts);
-        node.incidents.planned(output.plan, output.transitionId, node.wall());
+        node.incidents.planned(output.plan, output.transitionId, node.wall(), leavingNodes(parts));
         break;
       case "settled":
         judgeSettled(parts);
@@ -78,4 +78,9 @@ function asRoutine(message: NodeMessage, isRoutine: (resource: string) => boolea
   const { request } = message.order;
   if (!isRoutine(request.resource)) return message;
   return { ...message, order: { kind: "execute", request: { ...request, isRetry: true } } };
+}
+
+function leavingNodes({ planning }: NodeParts): string[] {
+  const { status } = planning.coordinator;
+  return status.memberNames().filter((name) => status.isLeaving(name));
 }

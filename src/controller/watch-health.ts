@@ -1,6 +1,10 @@
 import { errorText } from "../core/error-text.ts";
 import { note } from "../core/note.ts";
+import { lastOperations } from "../health/last-operations.ts";
+import type { ResourceFacts } from "../health/planned-stops.ts";
 import type { Plan } from "../model/reports/plan.ts";
+import { TIMELINE_KEPT } from "../model/reports/timeline-retention.ts";
+import { needsIn } from "../policy/resource-needs.ts";
 import { noteServices } from "./balancing/service-faults.ts";
 import { coordinatorOf } from "./contracts/node-facts.ts";
 import type { NodeParts } from "./node-parts.ts";
@@ -48,6 +52,13 @@ function isResponsible({ node, definition }: NodeParts): boolean {
   );
 }
 
+function resourceFacts({ node }: NodeParts): ResourceFacts {
+  return {
+    needs: needsIn(node.definition.policy),
+    last: lastOperations(node.incidents.timeline.last(TIMELINE_KEPT)),
+  };
+}
+
 function judge(parts: NodeParts, plan: Plan | undefined, isSettled: boolean): void {
   const { node, reports } = parts;
   try {
@@ -55,7 +66,7 @@ function judge(parts: NodeParts, plan: Plan | undefined, isSettled: boolean): vo
     const incidents = node.incidents.timeline.state();
     node.incidents.judged(
       node.wall(),
-      reports.outages.judge(node.now, report, incidents, isSettled),
+      reports.outages.judge(node.now, report, incidents, isSettled, () => resourceFacts(parts)),
     );
   } catch (error) {
     // A defect in an observer must not end one DC after the other.

@@ -6,6 +6,7 @@ import { isUnknown } from "../model/text/status-words.ts";
 import type { Disruption } from "./disruptions.ts";
 import { findDisruptions, stillDown } from "./disruptions.ts";
 import { MovedConflicts, unverifiedConflict } from "./moved-conflicts.ts";
+import { plannedCauses, type ResourceFacts, takenOut } from "./planned-stops.ts";
 import type { Problem } from "./problem.ts";
 import { canManageResources, TRANSIENT_MAX_MS } from "./report-facts.ts";
 import { isBarred } from "./resource-problems.ts";
@@ -18,6 +19,9 @@ const BUSY_MS: Millis = 15_000;
 
 /** Combines the reports that change the health without causing a plan. */
 const REPORTS_MS: Millis = 1_000;
+
+/** The previous DC would have reported an outage that is older than this. */
+const INHERITED_MAX_MS: Millis = 2 * TRANSIENT_MAX_MS;
 
 /** The state of the incidents in the timeline. */
 export interface IncidentState {
@@ -49,7 +53,8 @@ interface Sighting {
 /**
  * Decides from successive status reports when an outage is an incident.
  *
- * - A resource that stops because an operator took something out of service is down on purpose.
+ * - A resource that stops because an operator took it, its node or something that it needs out of service is down
+ *   on purpose (`planned-stops.ts`).
  * - After any other change, the cluster has 30 s to reach the new state.
  * - An outage without such a cause counts at once, unless a reaction is to be expected.
  */
@@ -89,18 +94,20 @@ export class OutageWatch {
     return true;
   }
 
+  /** `readFacts` is called only if something is down. */
   judge(
     now: Instant,
     report: StatusReport,
     incidents: IncidentState,
     isSettled: boolean,
+    readFacts: () => ResourceFacts,
   ): HealthVerdict {
     const all = findDisruptions(report);
     const down = all.filter(({ problem }) => problem.impact === "outage");
     const watched = down.filter(
       (each) => this.#sightings.has(each.name) || !isUnderWay(each.problem, report),
     );
-    this.#follow(now, report, incidents, watched);
+    this.#follow(now, report, incidents, watched, readFacts);
     const recorded = new Set(incidents.outages.map(({ name }) => name));
     const isElecting = down.some(({ problem }) => isElection(problem));
     const waits: Instant[] = [];
@@ -143,6 +150,7 @@ export class OutageWatch {
     report: StatusReport,
     incidents: IncidentState,
     down: readonly Disruption[],
+    readFacts: () => ResourceFacts,
   ): void {
     const [before, baseline] = [this.#sightings, this.#baseline];
     const isSameSide = report.quorum.quorate === this.#wasQuorate;
@@ -150,26 +158,39 @@ export class OutageWatch {
     this.#sightings = new Map();
     if (down.length === 0) return;
     const out = takenOut(report);
-    const plannedBy = out.filter((each) => !baseline?.takenOut.includes(each));
+    const facts = readFacts();
     // Without an earlier report to compare with, an open incident may be about this outage.
     const isInherited = incidents.hasUnresolved && !(isSameSide && baseline);
     // No operator asks for a database without a primary, and other resources may be waiting for it.
     const lacksPrimary = down.some(({ problem }) => problem.code === "NO_PRIMARY");
-    const isRequested =
-      plannedBy.length > 0 && !incidents.isRecovering && !isInherited && !lacksPrimary;
+    const mayBeRequested = !incidents.isRecovering && !isInherited && !lacksPrimary;
     const isPrompted = baseline?.circumstances !== circumstances(report);
-    for (const { name, problem } of down) {
+    const onsetOf = (each: Disruption): WallTime =>
+      baseline || before.has(each.name) ? report.at : inheritedOnset(each, report, facts);
+    // Resources that stopped one after another are reported together.
+    const inheritedAt = now - (report.at - Math.min(...down.map(onsetOf)));
+    for (const disruption of down) {
+      const { name, problem } = disruption;
       const seen = before.get(name);
-      const first = { at: now, since: report.at, isPrompted, isRecorded: false };
+      const since = onsetOf(disruption);
+      const first = {
+        at: since < report.at ? inheritedAt : now,
+        since,
+        isPrompted,
+        isRecorded: false,
+      };
       const mayBePlanned =
         isCleanStop(problem) &&
         !seen?.isRecorded &&
         !incidents.outages.some((each) => each.name === name);
+      const causes = mayBePlanned ? plannedCauses(disruption, report, facts) : [];
+      const plannedBy = causes.filter((each) => !baseline?.takenOut.includes(each));
       const continues = seen?.plannedBy
-        ? mayBePlanned && seen.plannedBy.some((each) => out.includes(each))
+        ? causes.length > 0 || (mayBePlanned && seen.plannedBy.some((each) => out.includes(each)))
         : isSameSide;
       const next = seen !== undefined && continues ? seen : first;
-      this.#sightings.set(name, isRequested && mayBePlanned ? { plannedBy, ...next } : next);
+      const isPlanned = mayBeRequested && plannedBy.length > 0;
+      this.#sightings.set(name, isPlanned ? { plannedBy, ...next } : next);
     }
   }
 }
@@ -203,19 +224,16 @@ function isCleanStop({ code, rows = [] }: Problem): boolean {
   return (code === "NOT_RUNNING" || code === "NO_QUORUM") && !hasFailed;
 }
 
-/** Keys for everything that operators have taken out of service. */
-function takenOut({ overrides, nodes, resources }: StatusReport): string[] {
-  return [
-    ...overrides.map(({ id }) => id),
-    ...nodes.flatMap(({ name, why }) => {
-      // A node stops its resources while it is leaving, and may end the quorum once it has left.
-      if (why?.code === "LEFT") return [`node ${name}`, `vote ${name}`];
-      return why?.code === "LEAVING" || why?.code === "ATTRIBUTE" ? `node ${name}` : [];
-    }),
-    ...resources.flatMap(({ resource, targetRole }) =>
-      targetRole === "Stopped" || targetRole === "Unpromoted" ? `${targetRole} ${resource}` : [],
-    ),
-  ];
+/** The stop with which an outage began under the previous DC, whose sighting is lost. */
+function inheritedOnset(
+  { name, problem }: Disruption,
+  { at }: StatusReport,
+  { last }: ResourceFacts,
+): WallTime {
+  const { stoppedAt = at, isUndisturbed = false } = last.get(name) ?? {};
+  const isOnset =
+    problem.code === "NOT_RUNNING" && isUndisturbed && at - stoppedAt < INHERITED_MAX_MS;
+  return isOnset ? Math.min(at, stoppedAt) : at;
 }
 
 /** Changes when an operator acts, or when a node comes or goes. */

@@ -35,6 +35,8 @@ export class IncidentRecorder {
   /** The last wait for a release. It is recorded only if a decision follows. */
   #release: { readonly nodes: readonly string[]; endedAt?: WallTime } | undefined;
   #staying: StayingCopies | undefined;
+  /** The nodes that were leaving when the last plan was made. */
+  #leaving: readonly string[] = [];
   /** Keys of starts by standing orders. The same record answers a plan that has asked for the start as well. */
   readonly #startedAlone = new Set<string>();
 
@@ -128,7 +130,8 @@ export class IncidentRecorder {
     this.#publish(this.timeline.step(at, "detection", { code: "RELEASE_AWAITED", nodes }));
   }
 
-  planned(plan: Plan, transitionId: number, wall: WallTime): void {
+  planned(plan: Plan, transitionId: number, wall: WallTime, leaving: readonly string[] = []): void {
+    this.#leaving = leaving;
     this.#startedAt = wall;
     this.#staying = new StayingCopies(plan);
     // Blocked changes, such as those that lack quorum, are not recorded as decisions.
@@ -173,7 +176,9 @@ export class IncidentRecorder {
       this.#decided = undefined;
       const stillOn = this.#staying?.after(operation, resource, node);
       const rest = stillOn === undefined ? {} : { stillOn };
-      const fact = { code: "OPERATION_DONE", ...where, ...rest } as const;
+      const leave = operation === "stop" &&
+        this.#leaving.includes(node) && { isLeaving: true as const };
+      const fact = { code: "OPERATION_DONE", ...where, ...rest, ...leave } as const;
       this.#publish(this.timeline.step(wall, "recovery", fact, where));
       return;
     }

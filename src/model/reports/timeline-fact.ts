@@ -56,9 +56,14 @@ export type TimelineFact =
     }
   /**
    * An operation changed a resource's state. After a stop or demote, `stillOn` is a node where an
-   * instance stays active or promoted; an older DC omits it.
+   * instance stays active or promoted; an older DC omits it, and also `isLeaving`, which marks a stop
+   * on a node that is leaving the cluster.
    */
-  | ({ readonly code: "OPERATION_DONE"; readonly stillOn?: string } & OperationFact)
+  | ({
+      readonly code: "OPERATION_DONE";
+      readonly stillOn?: string;
+      readonly isLeaving?: true;
+    } & OperationFact)
   | ({
       readonly code: "OPERATION_FAILED";
       readonly rc: number;
