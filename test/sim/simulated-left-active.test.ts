@@ -160,6 +160,19 @@ test("what was taken out before its node left does not stand in the way of the n
   expect(apply(text.replace("score: 100", "score: 50"))).toMatchObject({ ok: true });
 });
 
+test("a clone that was left running does not start elsewhere as a primitive", () => {
+  const clone = "  set: { clone: r1, meta: { clone-max: 1 } }\n";
+  const cluster = settled(3, `  r1: { agent: dummy }\n${clone}`);
+  set(cluster, "maintenance", HOME);
+  leave(cluster, HOME);
+  const text = cluster.host("node2").definitionText!.replace(clone, "");
+  expect(asked(cluster, { method: "config-apply", text, author: "jo" })).toMatchObject({
+    ok: true,
+  });
+  cluster.runFor(5_000);
+  expect(places(cluster)).toEqual([HOME]);
+});
+
 /** A settled cluster of so many nodes with these resources, which begin at home. */
 function settled(nodes: number, resources: string): SimulatedCluster {
   const { cluster } = smallCluster(5, profileOf("calm", nodes), (names) =>

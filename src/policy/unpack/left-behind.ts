@@ -22,7 +22,9 @@ export function unpackLeftActive(ws: WorkingSet): void {
         ws.byBaseId
           .get(resourceIdOf(id))
           ?.find((each) => !each.cloneConfig.isUnique && each.found.runningOn.includes(node)) ??
-        findRecorded(ws, node, id, true);
+        findRecorded(ws, node, id, true) ??
+        // An edit may have turned the clone into a primitive.
+        findRecorded(ws, node, resourceIdOf(id), true);
       if (resource === undefined) continue;
       if (resource.found.runningOn.length === 0) {
         resource.found.role = role === "Promoted" ? ROLE.promoted : activeRole(resource);
