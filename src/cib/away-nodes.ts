@@ -1,7 +1,5 @@
 import type { Cib, FencingRecord } from "../model/cluster/cib.ts";
 import type { LeftActive } from "../model/cluster/cluster-status.ts";
-import { resourceIdOf } from "../model/definition/instance-id.ts";
-import { keptRecord } from "./kept-record.ts";
 
 /**
  * The nodes that the next definition removes, although they are not recorded as departed or off. The cluster
@@ -28,38 +26,6 @@ export function newNodes(cib: Cib, next: readonly string[] | undefined): string[
 function isAway(cib: Cib, node: string): boolean {
   const hasLeft = cib.departures?.some((departure) => departure.node === node) === true;
   return hasLeft || openFencing(cib.fencing, node) !== undefined;
-}
-
-/**
- * The removed nodes that have departed but still run resources. This is checked before a proposal, not when
- * it is applied: an earlier release would apply the command, and the CIBs would diverge.
- */
-export function stillRunningNodes(cib: Cib, next: readonly string[]): string[] {
-  const before = cib.definition?.nodes ?? [];
-  return before.filter((name) => !next.includes(name) && leftActive(cib, name).length > 0);
-}
-
-/** A resource that a node left running when it went. */
-export interface LeftResource {
-  readonly resource: string;
-  readonly node: string;
-}
-
-/**
- * The resources that the next definition removes although an absent node still runs them. That node cannot
- * be probed, so a renamed resource would run twice.
- */
-export function forgottenActive(
-  cib: Cib,
-  next: ReadonlySet<string>,
-  absent: readonly string[],
-): LeftResource[] {
-  const nodes = new Set([...(cib.departures ?? []).map(({ node }) => node), ...absent]);
-  return [...nodes].flatMap((node) =>
-    (isAway(cib, node) ? leftActive(cib, node) : keptRecord(cib, node).entries)
-      .map(({ resource }) => ({ resource: resourceIdOf(resource), node }))
-      .filter(({ resource }) => !next.has(resource)),
-  );
 }
 
 /** The resources that a departed node left running, unless it has since been fenced or confirmed off. */

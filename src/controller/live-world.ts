@@ -11,8 +11,8 @@ import { reasonUnfenceable } from "./forecast/loss-scenario.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { trustWarnings } from "./peers/node-trust.ts";
 import { TIE_BREAKER_FAILS } from "./peers/tie-breaker-input.ts";
-import { leftActiveOn } from "./planning/left-active.ts";
 import { withSuccessors } from "./planning/what-if-plans.ts";
+import { allRemnants, remnantsOn } from "./remnants/remnants.ts";
 import { watchdogTargets, withAgentFacts } from "./settings/fencer-settings.ts";
 
 /** The running cluster as the input of a forecast; undefined while the DC cannot plan. */
@@ -64,7 +64,7 @@ function liveFacts(parts: NodeParts): ForecastFacts {
     hasWatchdog: guarded.includes(name) && !held.has(name),
     isNeededToCommit: needed !== undefined && (needed.length === 0 || needed.includes(name)),
     lacksTieBreaker: status.get(name)?.attributes[TIE_BREAKER_FAILS] !== undefined,
-    leftActive: leftActiveOn(node, status, name),
+    leftActive: remnantsOn(parts, name).unmanaged,
     leads: reporting(name, ({ state }) => state === "primary"),
     confirms: reporting(name, ({ isSync }) => isSync === true),
     agentErrors: agentReports("problem", status.get(name)?.attributes).map(
@@ -77,6 +77,9 @@ function liveFacts(parts: NodeParts): ForecastFacts {
     members,
     needReplica: members.flatMap(({ name }) =>
       reporting(name, ({ commits }) => commits !== undefined),
+    ),
+    staleCopies: allRemnants(parts).flatMap(({ node, stale }) =>
+      stale.length === 0 ? [] : { node, resources: stale },
     ),
     excused: [...parts.definition.store.excused()],
     dismissed: node.definition.nodes.map(({ name }) => name).filter(isDismissed),

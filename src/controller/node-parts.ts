@@ -9,6 +9,7 @@ import type { NodeOptions } from "./contracts/node-start.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
+import { withoutStaleStarts } from "./fencing/overlaps.ts";
 import { withoutStaleCopies } from "./fencing/returned-nodes.ts";
 import { Grace } from "./grace/grace.ts";
 import { Host } from "./host/node-host.ts";
@@ -20,8 +21,8 @@ import { trustAttributes } from "./peers/node-trust.ts";
 import { Peers } from "./peers/peers.ts";
 import { mustWait, policyNow } from "./peers/planning-gate.ts";
 import { withoutEarlyReturns } from "./planning/early-returns.ts";
-import { leftActiveOn } from "./planning/left-active.ts";
 import { Planning } from "./planning/node-planning.ts";
+import { allRemnants, remnantsOn } from "./remnants/remnants.ts";
 import { Reports } from "./reports/node-reports.ts";
 import type { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
@@ -114,14 +115,14 @@ export class NodeParts {
           : policyNow(node, peers, activeDefinition, wall),
       restrict: (plan) => {
         const { coordinator } = this.planning;
-        const ordered = withSurplusAddressesFirst(fencing.overlaps.restrict(node, plan));
+        const ordered = withSurplusAddressesFirst(withoutStaleStarts(plan, allRemnants(this)));
         const due = withoutEarlyReturns(node.definition, coordinator, ordered);
         return withShutdownsLast(coordinator, this.grace.restrict(node, status(), due));
       },
       isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,
       runner: { fenceDeadlineMs: () => fencingLimit(node, fencing) },
-      leftActive: (name) => leftActiveOn(node, status(), name),
+      leftActive: (name) => remnantsOn(this, name).unmanaged,
       attributes: (name) => ({
         ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
         ...trustAttributes(node, peers.trust, name),
@@ -130,7 +131,10 @@ export class NodeParts {
         withoutStaleCopies(
           node,
           fencing,
-          this.retries.prepared(this.blocks.prepared(statuses, policy), policy),
+          this.retries.prepared(
+            this.blocks.prepared(statuses, policy, allRemnants(this, policy)),
+            policy,
+          ),
         ),
     };
   }

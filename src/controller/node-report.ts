@@ -30,6 +30,7 @@ import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
 import { noQuorumPolicyOf, policyNow } from "./peers/planning-gate.ts";
 import { nodesStillReleasing, type Takeovers } from "./peers/release-time.ts";
 import type { Restarts } from "./peers/restart-grace.ts";
+import { remnantNames, remnantsOn } from "./remnants/remnants.ts";
 import { withAbsentNodes } from "./reports/absent-nodes.ts";
 import { alertWarnings } from "./reports/alert-reports.ts";
 import { failoverTimes, worstFailoverTimes } from "./reports/failover-times.ts";
@@ -114,6 +115,7 @@ export function statusReport(
     lastPlaced: placementsByPrimitive(parts.planning.coordinator.plan),
     activeHere: parts.planning.executor.activeResources(),
     blocks: parts.blocks.list(),
+    mayStillRun: (name) => remnantNames(remnantsOn(parts, name)),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(parts),
     timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),

@@ -8,6 +8,7 @@ import { recover } from "./definition/state-recovery.ts";
 import { forecastKey, liveWorld } from "./live-world.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { statusQuestion, statusReport } from "./node-report.ts";
+import { allRemnants } from "./remnants/remnants.ts";
 import { lastRuns } from "./reports/last-runs.ts";
 import { coordinatorAttribute } from "./requests/attribute-requests.ts";
 import { cleanup } from "./requests/cleanup-requests.ts";
@@ -126,6 +127,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
         return status !== undefined && status.features?.includes(feature) !== true;
       }),
     settled: () => coordinator.settled,
+    remnants: () => allRemnants(parts),
     propose: (command, done) => node.events.propose(command, done),
     cleanup: (resource, target) => cleanUpParts(parts, resource, target),
     confirmStopped: (ids, author) => parts.blocks.confirm(ids, author),

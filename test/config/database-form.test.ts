@@ -179,7 +179,7 @@ function refusalWithout(lacking: Feature, text: string) {
   const ports = {
     cib: () => ({}),
     definition: () => definition,
-    attributesOf: () => ({}),
+    remnants: () => [],
     refuseSettings: () => undefined,
     nodesWithout: (feature: Feature) => (feature === lacking ? ["node3"] : []),
   } as unknown as RequestPorts;

@@ -92,6 +92,13 @@ test("the forecast says that an operator would have to confirm", () => {
   );
 });
 
+test("a stale copy on another node prevents the failover", () => {
+  const world = worldOf(WEB, "", THREE_SITES);
+  const facts = { ...world.facts, staleCopies: [{ node: "node4", resources: ["web"] }] };
+  const { nodeLosses } = completeForecast(forecastLosses({ ...world, facts }), NOW)!;
+  expect(nodeLossWords(nodeLosses)).toContain("node4 may still run a stale copy");
+});
+
 test.each(["- - -", "east east east"])("the sites %s get no forecast of their own", (layout) => {
   expect(completeForecast(forecastLosses(worldOf(WEB, "", layout)), NOW)).not.toHaveProperty(
     "siteLosses",

@@ -224,6 +224,26 @@ describe("a node that was recorded as off", () => {
     until(/start r2/, 5_000);
   });
 
+  test("keeps its name and those of its stale copies until it is confirmed off", () => {
+    const { cluster, holder, ask, resume, setDevice, fence } = pausedAndReplaced("operator", {});
+    setDevice("ignores");
+    resume();
+    cluster.runFor(2_000);
+    holder.pause(600_000);
+    cluster.runFor(5_000);
+    const apply = (from: string, to: string): unknown => {
+      const text = cluster.host("node2").definitionText!.replaceAll(from, to);
+      return ask("node2", { method: "config-apply", text, author: "alice", dryRun: true });
+    };
+    expect(apply("node1", "node4")).toMatchObject({ code: "NODE_PRESENT" });
+    expect(apply("r2", "r3")).toMatchObject({ code: "STILL_ACTIVE" });
+    expect(statusOf(cluster).nodes[0]?.mayStillRun).toEqual(["r1", "r2"]);
+    holder.powerOff();
+    fence("confirm");
+    expect(apply("node1", "node4")).not.toHaveProperty("code");
+    expect(apply("r2", "r3")).not.toHaveProperty("code");
+  });
+
   test.each([
     { by: "operator", mood: "fails", setup: {} },
     { by: "operator", mood: "fails", setup: { nodes: 2, quorum: "two-node: true" } },

@@ -199,6 +199,33 @@ describe("a node with a block in a group", () => {
     expect(it.holders("z")).toHaveLength(1);
   });
 
+  test.each([
+    { goes: "leaves", ends: "confirm-stopped" },
+    { goes: "leaves", ends: "fence confirm" },
+    { goes: "is cut off", ends: "fence confirm" },
+  ])("and that $goes cannot be removed before $ends", ({ goes, ends }) => {
+    const { cluster, ...it } = blockedSite("watchdog", GROUP);
+    const resources = GROUP.replace("eht0", "eth0");
+    it.apply(resources);
+    if (goes === "leaves") cluster.host("node1").deliver({ kind: "shutdown", mode: "leave" });
+    else isolate(cluster, "node1");
+    cluster.runFor(20_000);
+    const text = graceDefinition(NODES, { nodes: 3, fencing: "watchdog", resources });
+    const rename = {
+      method: "config-apply",
+      text: text.replaceAll("node1", "node4"),
+      author: "jo",
+    } as const;
+    expect(asked(cluster, rename)).toMatchObject({
+      code: "NODE_PRESENT",
+      hint: expect.stringContaining("paceline resource confirm-stopped route --node node1"),
+    });
+    expect(statusOf(cluster).nodes[0]?.mayStillRun).toEqual(["route"]);
+    if (ends === "confirm-stopped") it.confirm();
+    else it.run({ method: "fence", action: "confirm", target: "node1", author: "jo" });
+    it.run(rename);
+  });
+
   test("loses the block when a device fences it", () => {
     const { cluster, ...it } = blockedSite("devices", GROUP);
     it.apply(GROUP.replace("eht0", "eth0"));

@@ -30,3 +30,8 @@ export function coveringIn(
 export function namesOf({ instance, covered }: BlockRecord): string[] {
   return [instance, resourceIdOf(instance), ...covered];
 }
+
+/** The primitives that the status shows as blocked. */
+export function reportedNames({ instance, covered }: BlockRecord): readonly string[] {
+  return covered.length > 0 ? covered : [resourceIdOf(instance)];
+}

@@ -54,18 +54,22 @@ export class ClusterBlocks {
     this.#status = status;
   }
 
-  /** The current blocks, as they apply to a policy. */
-  list(policy: PolicyDefinition = this.#node.definition.policy): BlockRecord[] {
-    const { cib, definition, by } = this.#node;
-    const recorded = recordedBlocks(cib);
-    const blocks = definition.nodes.flatMap(({ name }) => {
-      const known = recorded.filter(({ node }) => node === name);
-      const status = by !== undefined && this.#status.isMember(name) && this.#status.get(name);
-      if (!status) return known.length === 0 || isOff(cib, name) ? [] : known;
-      return reportedBlocks(status.attributes).map(
-        (block) => known.find(({ id }) => id === block.id) ?? this.#newRecord(name, block),
-      );
-    });
+  /** The current blocks of all nodes. */
+  list(): BlockRecord[] {
+    return this.#node.definition.nodes.flatMap(({ name }) => this.on(name));
+  }
+
+  /** The current blocks of a node, as they apply to a policy. */
+  on(name: string, policy: PolicyDefinition = this.#node.definition.policy): BlockRecord[] {
+    const { cib, by } = this.#node;
+    const known = recordedBlocks(cib).filter(({ node }) => node === name);
+    const status = by !== undefined && this.#status.isMember(name) && this.#status.get(name);
+    if (!status && (known.length === 0 || isOff(cib, name))) return [];
+    const blocks = status
+      ? reportedBlocks(status.attributes).map(
+          (block) => known.find(({ id }) => id === block.id) ?? this.#newRecord(name, block),
+        )
+      : known;
     return blocks.map((block) => coveringIn(configurationsOf(policy, this.#node.wall()), block));
   }
 
@@ -79,8 +83,12 @@ export class ClusterBlocks {
   }
 
   /** Rule 3. */
-  prepared(status: ClusterStatus, policy: PolicyDefinition): ClusterStatus {
-    const all = this.list(policy);
+  prepared(
+    status: ClusterStatus,
+    policy: PolicyDefinition,
+    remnants: readonly { readonly blocks: readonly BlockRecord[] }[],
+  ): ClusterStatus {
+    const all = remnants.flatMap(({ blocks }) => blocks);
     if (all.length === 0) return status;
     const blocks = all.flatMap(({ node, covered }) =>
       covered.map((resource) => ({ resource, node, hasRun: this.#hasRun(policy, resource) })),

@@ -1,7 +1,7 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { WallTime } from "../../core/units.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { Plan } from "../../model/reports/plan.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { withoutHeld } from "../grace/held-actions.ts";
@@ -43,21 +43,6 @@ export class Overlaps {
     return overlap?.id === record?.id && !overlap?.isIsolated ? overlap : undefined;
   }
 
-  /** Removes the starts and promotions of resources whose stale copy may still run. */
-  restrict(node: NodeFacts, plan: Plan): Plan {
-    const { definition } = node;
-    const stale = definition.nodes.flatMap(
-      ({ name }) => this.unresolved(node, name)?.resources ?? [],
-    );
-    if (stale.length === 0) return plan;
-    return withoutHeld(
-      plan,
-      ({ operation, resource = "" }) =>
-        ["start", "promote", "migrate_to"].includes(operation) &&
-        stale.includes(resourceIdOf(resource)),
-    );
-  }
-
   /** Forgets the resolved overlaps that involve one of the resources and the node; undefined matches all. */
   acknowledge(
     node: ThisNode,
@@ -79,4 +64,24 @@ export class Overlaps {
       else if (isDc(node)) this.#writer.write(node, name, OVERLAP, text);
     }
   }
+}
+
+/** Removes the starts and promotions of resources whose stale copy may still run. */
+export function withoutStaleStarts(
+  plan: Plan,
+  remnants: readonly { readonly stale: readonly string[] }[],
+): Plan {
+  const stale = remnants.flatMap((each) => each.stale);
+  return stale.length === 0 ? plan : withoutHeld(plan, (action) => activates(action, stale));
+}
+
+/** Whether an action starts or promotes one of these primitives. */
+export function activates(
+  { operation, resource = "" }: PlanAction,
+  primitives: readonly string[],
+): boolean {
+  return (
+    ["start", "promote", "migrate_to"].includes(operation) &&
+    primitives.includes(resourceIdOf(resource))
+  );
 }

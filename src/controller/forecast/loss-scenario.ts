@@ -11,6 +11,7 @@ import { propertyOf } from "../../model/definition/property-values.ts";
 import { flawedDevice } from "../../model/definition/stock-fence-agents.ts";
 import type { FailoverGap } from "../../model/reports/node-loss.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
+import { activates } from "../fencing/overlaps.ts";
 import { withoutNode } from "../planning/what-if-plans.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import { untilFenced } from "../settings/fencing-priority.ts";
@@ -35,6 +36,11 @@ export interface ForecastFacts {
   readonly dismissed: readonly string[];
   /** The primitives whose primary cannot commit without a replica. */
   readonly needReplica?: readonly string[];
+  /** The primitives that start nowhere until that node has been fenced again. */
+  readonly staleCopies?: readonly {
+    readonly node: string;
+    readonly resources: readonly string[];
+  }[];
 }
 
 export interface MemberFacts {
@@ -161,10 +167,14 @@ function quorumAfter(
 }
 
 function failureOf(
-  { kind, operation, node, resource = "" }: PlanAction,
-  { members }: ForecastFacts,
+  action: PlanAction,
+  { members, staleCopies }: ForecastFacts,
   gone: readonly MemberFacts[],
 ): Cause | undefined {
+  const { kind, operation, node, resource = "" } = action;
+  const stale = staleCopies?.find(({ resources }) => activates(action, resources));
+  if (stale !== undefined)
+    return { cause: "FENCING", reason: `${stale.node} may still run a stale copy` };
   const member = members.find(({ name }) => name === node);
   if (kind === "fence" && operation !== "on") {
     return member?.unfenceable === undefined || member.hasWatchdog ? undefined : notFenced(member);

@@ -3,6 +3,7 @@ import { confirmStoppedCommand } from "../../model/agents/stop-block.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { ResourceReport } from "../../model/reports/status-report.ts";
 import { blockedWords } from "../../model/text/status-words.ts";
+import { reportedNames } from "../blocks/block-coverage.ts";
 
 /**
  * Shows blocked instances as failed on their nodes; in the plan they are merely banned. `newRow` makes the row of a
@@ -16,7 +17,7 @@ export function withBlocks(
   const all = [...rows];
   const byRow = new Map<ResourceReport, BlockRecord[]>();
   for (const block of blocks) {
-    for (const id of block.covered.length > 0 ? block.covered : [resourceIdOf(block.instance)]) {
+    for (const id of reportedNames(block)) {
       if (!all.some(({ resource }) => resource === id)) all.push(newRow(id));
       const own = all.filter(({ resource }) => resource === id);
       const row =

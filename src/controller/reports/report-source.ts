@@ -51,6 +51,8 @@ export interface ReportSource {
   /** The resources active on this node, which are all that it can report without a DC. */
   readonly activeHere: readonly string[];
   readonly blocks?: readonly BlockRecord[];
+  /** The primitives that may run on a node without appearing in its status. */
+  mayStillRun?(node: string): readonly string[];
   /** The time of the next retry of a failed primitive, if one is scheduled. */
   readonly nextTry?: (primitive: string) => WallTime | undefined;
   readonly transition: TransitionReport;

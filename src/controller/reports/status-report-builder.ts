@@ -94,6 +94,7 @@ function nodeReport(source: ReportSource, name: string): NodeReport {
   const { state, why } = nodeState(source, name, attributes);
   const id = writtenNodeId(source.policy, name);
   const features = source.members.has(name) ? source.collected?.get(name)?.features : undefined;
+  const mayStillRun = source.mayStillRun?.(name) ?? [];
   return {
     name,
     state,
@@ -109,6 +110,7 @@ function nodeReport(source: ReportSource, name: string): NodeReport {
     links: source.links.get(name) ?? [],
     attributes,
     ...(features === undefined ? {} : { features }),
+    ...(mayStillRun.length > 0 && { mayStillRun }),
   };
 }
 

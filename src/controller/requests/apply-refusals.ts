@@ -1,9 +1,4 @@
-import {
-  forgottenActive,
-  presentMessage,
-  presentNodes,
-  stillRunningNodes,
-} from "../../cib/away-nodes.ts";
+import { presentMessage, presentNodes } from "../../cib/away-nodes.ts";
 import { unfencingLevels } from "../../fencing/device-use.ts";
 import type { Feature } from "../../model/cluster/feature.ts";
 import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
@@ -22,13 +17,12 @@ import type { ControlFailure, ControlRequest } from "../../model/reports/control
 import type { Plan } from "../../model/reports/plan.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
 import { fail } from "../contracts/replies.ts";
+import { refuseForgottenNode, refuseForgottenResources } from "../remnants/remnant-refusals.ts";
 import type { RequestPorts } from "./handler-ports.ts";
 
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";
 const PRESENT_HINT =
   "stop paceline there first: systemctl disable --now paceline (its resources move away); or, if it is permanently off: paceline fence confirm NODE";
-const FORGOTTEN_HINT =
-  "keep it in the definition until paceline runs on that node again, or, if the node is off: paceline fence confirm NODE";
 
 const LATER_POSTGRESQL_PARAMS = [
   ...["parameters", "hba", "restore_command", "copy_command", "replication_tls"],
@@ -138,21 +132,16 @@ export function refuseApply(
     return fail("UNSUPPORTED", message, "upgrade paceline there first");
   }
   const next = definition.nodes.map(({ name }) => name);
-  const running = stillRunningNodes(ports.cib(), next);
-  if (running.length > 0) return fail("NODE_PRESENT", presentMessage(running), PRESENT_HINT);
+  const remnants = ports.remnants();
+  const [before, after] = [resourcesOf(ports.definition()), resourcesOf(definition)];
+  const forgotten =
+    refuseForgottenNode(remnants, next) ??
+    // Resources that the active definition already omits do not block the next one.
+    refuseForgottenResources(remnants, (id) => before.has(id) && !after.has(id));
+  if (forgotten !== undefined) return forgotten;
   const present = presentNodes(ports.cib(), next);
   if (dryRun === true && present.length > 0) {
     return fail("NODE_PRESENT", presentMessage(present), PRESENT_HINT);
-  }
-  const before = resourcesOf(ports.definition());
-  const absent = next.filter((name) => ports.attributesOf(name) === undefined);
-  const forgotten = forgottenActive(ports.cib(), resourcesOf(definition), absent)
-    // Resources that the active definition already omits do not block the next one.
-    .filter(({ resource }) => before.has(resource));
-  if (forgotten.length > 0) {
-    const named = forgotten.map(({ resource, node }) => `${resource} (on ${node})`).join(", ");
-    const message = `the definition omits resources that still run on a node that has left: ${named}`;
-    return fail("STILL_ACTIVE", message, FORGOTTEN_HINT);
   }
   if (definition.cluster !== ports.definition().cluster) {
     return fail(

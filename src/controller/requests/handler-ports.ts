@@ -19,6 +19,7 @@ import type { Question } from "../contracts/coordinator-ports.ts";
 import type { Respond } from "../contracts/replies.ts";
 import type { Forecast } from "../forecast/loss-forecast.ts";
 import type { ForecastWorld } from "../forecast/loss-scenario.ts";
+import type { Remnants } from "../remnants/remnants.ts";
 import type { Timeline } from "../timeline/timeline.ts";
 
 /** The handler's only access to the rest of the node. */
@@ -50,6 +51,8 @@ export interface RequestPorts {
   /** The members that lack a feature. */
   nodesWithout(feature: Feature): readonly string[];
   settled(): boolean;
+  /** What may still run on each node. */
+  remnants(): readonly Remnants[];
   /** The latest agent results for these instances. */
   lastRuns(instances: readonly string[]): readonly RunReport[];
   propose(command: CibCommand, done: (result: CibResult) => void): void;

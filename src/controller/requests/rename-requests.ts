@@ -1,6 +1,7 @@
 import { loadDefinition } from "../../config/load-definition.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Respond } from "../contracts/replies.ts";
+import { refuseForgottenResources } from "../remnants/remnant-refusals.ts";
 import { planRenames, type RenamePlan } from "../renames/rename-plan.ts";
 import { refuseBesideOlder, refuseWhileActive } from "../renames/rename-refusals.ts";
 import type { PlannedChanges, RequestPorts } from "./handler-ports.ts";
@@ -16,8 +17,11 @@ export function withRenames(
   const planned = planRenames(ports.cib(), committedDefinition(ports), next);
   const older = ports.olderNodes();
   const plan = older.length === 0 ? planned : { ...planned, carry: undefined };
-  const unsupported = refuseBesideOlder(plan, older);
-  if (unsupported !== undefined) respond(unsupported);
+  const refused =
+    refuseBesideOlder(plan, older) ??
+    // Another resource may take over the name, so that the definition still has it.
+    refuseForgottenResources(ports.remnants(), (id) => plan.renamed.has(id));
+  if (refused !== undefined) respond(refused);
   else if (plan.renamed.size === 0) then(plan);
   else {
     requests.whatIf(ports.statusQuestion(), respond, (present) => {

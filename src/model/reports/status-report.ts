@@ -150,6 +150,11 @@ export interface NodeReport {
   readonly attributes: Readonly<Record<string, string>>;
   /** The daemon's optional features; absent if it has none or the DC is older. */
   readonly features?: readonly Feature[];
+  /**
+   * The primitives that it left running, that are blocked there, or of which it has a stale copy. Absent if there
+   * are none, or the DC is older.
+   */
+  readonly mayStillRun?: readonly string[];
 }
 
 export interface LinkReport {
