@@ -100,7 +100,7 @@ describe("paceline drill", () => {
       "nothing runs on a node",
       { nodes: [...NODES, node("node3")] },
       "drill node3",
-      "nothing runs on node3",
+      "no managed resource runs on node3",
     ],
     [
       "something is wrong already",

@@ -64,6 +64,33 @@ describe("node", () => {
     expect(daemon.changes).toMatchObject([{ override: { id: "standby:node2", reason: "drain" } }]);
   });
 
+  test.each([
+    [
+      "a resource in maintenance runs there",
+      { resources: [resource("db", { nodes: ["node2"], managed: false })] },
+      "still on node2: db (unmanaged or in maintenance)",
+    ],
+    [
+      "a resource that runs elsewhere is blocked there",
+      { resources: [resource("db")], nodes: [node("node2", { mayStillRun: ["db"] })] },
+      "node2 may still run db",
+    ],
+    [
+      "the node is lost",
+      {
+        resources: [],
+        nodes: [node("node2", { state: "unclean", why: { code: "LOST", mayRun: true } })],
+      },
+      "some may still run there",
+    ],
+  ])("drain fails if %s", async (_name, later, message) => {
+    daemon.statusLater = report(later);
+    const { exit, out, err } = await run("node drain node2");
+    expect(out).not.toContain("nothing runs");
+    expect(err).toContain(message);
+    expect(exit).toBe(1);
+  });
+
   test("online takes the standby back; twice is no error", async () => {
     const standby = {
       id: "standby:node2",

@@ -1,6 +1,5 @@
 import { blockedText } from "../../health/resource-problems.ts";
 import { stoppedText } from "../../health/stopped-problems.ts";
-import { nodesAt } from "../../model/definition/node-sites.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "./cli-error.ts";
 import { andVerifyHealthy, verifyHealthy } from "./health-verdict.ts";
@@ -69,26 +68,4 @@ function failed(report: StatusReport, target: string, message: string, explain =
   const command = rows.map((row) => row.blocked?.command).find((each) => typeof each === "string");
   const text = reason === undefined ? message : `${message} (${reason})`;
   return new CliError("NOT_REACHED", text, command ?? `paceline explain ${explain}`);
-}
-
-/** Verifies that no managed resource runs on the node. */
-export function verifyNodeEmpty(node: string): Verify {
-  return (report) => {
-    const left = report.resources.filter((each) => each.managed && each.nodes.includes(node));
-    if (left.length === 0) return `nothing runs on ${node}`;
-    const names = left.map((each) => each.id).join(", ");
-    const first = left[0];
-    return new CliError(
-      "NOT_REACHED",
-      `still on ${node}: ${names}`,
-      first?.blocked?.command ?? `paceline explain ${first?.resource ?? ""}`,
-    );
-  };
-}
-
-export function verifySiteEmpty(site: string): Verify {
-  return (report) =>
-    nodesAt(report.nodes, site)
-      .map((node) => verifyNodeEmpty(node)(report))
-      .find((verdict) => verdict instanceof CliError) ?? `nothing runs at site ${site}`;
 }

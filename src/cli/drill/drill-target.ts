@@ -5,9 +5,10 @@ import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "../common/cli-error.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
+import { verifyManagedGone, verifyNodeEmpty, verifySiteEmpty } from "../common/node-verdicts.ts";
 import type { OverrideSpec, Verify } from "../common/override-change.ts";
 import { activeNodes, knownRows, rowsOf } from "../common/report-names.ts";
-import { verifyNodeEmpty, verifyOffNode, verifySiteEmpty } from "../common/resource-verdicts.ts";
+import { verifyOffNode } from "../common/resource-verdicts.ts";
 
 /** A resource's placement before the drill, which is restored afterwards. */
 export interface Placed {
@@ -58,9 +59,12 @@ function drillOfNode(report: StatusReport, node: string): Drill {
   }
   const rows = report.resources.filter((row) => row.managed && row.nodes.includes(node));
   if (rows.length === 0) {
-    throw new CliError("NOT_ACTIVE", `nothing runs on ${node}: there is nothing to drill`);
+    throw new CliError(
+      "NOT_ACTIVE",
+      `no managed resource runs on ${node}: there is nothing to drill`,
+    );
   }
-  return { name: node, node, ...standbyDrill(report, node, verifyNodeEmpty(node)) };
+  return { name: node, node, ...standbyDrill(report, node, [node], verifyNodeEmpty(node)) };
 }
 
 function drillOfSite(report: StatusReport, site: string): Drill {
@@ -74,14 +78,18 @@ function drillOfSite(report: StatusReport, site: string): Drill {
   if (
     !report.resources.some((row) => row.managed && row.nodes.some((each) => nodes.includes(each)))
   )
-    throw new CliError("NOT_ACTIVE", `nothing runs at site ${site}: there is nothing to drill`);
-  const standby = standbyDrill(report, siteTarget(site), verifySiteEmpty(site));
+    throw new CliError(
+      "NOT_ACTIVE",
+      `no managed resource runs at site ${site}: there is nothing to drill`,
+    );
+  const standby = standbyDrill(report, siteTarget(site), nodes, verifySiteEmpty(site));
   return { name: site, site, node: nodes.join(" and "), ...standby };
 }
 
 function standbyDrill(
   report: StatusReport,
   target: string,
+  nodes: readonly string[],
   verifyEmpty: Verify,
 ): Omit<Drill, "name" | "node"> {
   return {
@@ -89,7 +97,9 @@ function standbyDrill(
     placed: placedIn(report),
     following: followingIn(report),
     verify(after) {
-      const verdict = verifyEmpty(after);
+      const empty = verifyEmpty(after);
+      // A drill does not move unmanaged resources.
+      const verdict = typeof empty === "string" ? empty : verifyManagedGone(nodes)(after);
       return typeof verdict === "string" ? verifyHealthy(verdict)(after) : verdict;
     },
   };

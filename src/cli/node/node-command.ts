@@ -11,6 +11,7 @@ import {
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { reviewDestinations } from "../common/destination-review.ts";
+import { verifyNodeEmpty } from "../common/node-verdicts.ts";
 import {
   currentStatus,
   nothingToDo,
@@ -21,7 +22,6 @@ import {
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
-import { verifyNodeEmpty } from "../common/resource-verdicts.ts";
 
 /** A drain waits as long as slow databases need to stop. */
 const DRAIN_WAIT_MS = 600_000;

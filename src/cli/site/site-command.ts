@@ -2,6 +2,7 @@ import { nodesAt, siteTarget } from "../../model/definition/node-sites.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { reviewDestinations } from "../common/destination-review.ts";
+import { verifySiteEmpty } from "../common/node-verdicts.ts";
 import {
   currentStatus,
   nothingToDo,
@@ -11,7 +12,6 @@ import {
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { OverrideOptions } from "../common/program-options.ts";
 import { knownSite } from "../common/report-names.ts";
-import { verifySiteEmpty } from "../common/resource-verdicts.ts";
 
 export async function standbySite(
   context: CliContext,

@@ -56,6 +56,7 @@ export function pageState(source: PageSource, at: WallTime): object {
       ...{ name: node.name, state: node.state, role: node.role, isDc: node.isDc },
       detail: nodeDetail(node),
       isUnreachable: isUnreachable(node) || node.state === "unclean",
+      ...(node.mayStillRun && { mayStillRun: node.mayStillRun }),
       links: ends.get(node.name) ?? [],
       resources: resources.filter(({ nodes }) => nodes.includes(node.name)).map(shownResource),
     })),

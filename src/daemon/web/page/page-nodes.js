@@ -43,7 +43,7 @@ function node(each, now, seesAll) {
       make("span", { class: STATES[each.state] ?? "bad" }, each.state),
       make("span", { class: "quiet" }, tags.join(", "))),
     each.detail && make("p", { class: "quiet" }, each.detail),
-    each.resources.length > 0 ? heldList(each.resources, now) : make("p", { class: "quiet" }, none));
+    each.resources.length > 0 ? heldList(each.resources, now) : make("p", { class: "quiet" }, each.mayStillRun ? `may still run ${each.mayStillRun.join(", ")}` : none));
   const cell = cards.get(each.name) ?? make("div", { class: "node" }, make("article", { class: "card", "aria-label": each.name }, shownNow, whatIfButton(each.name)), cables(each.name, []));
   cards.set(each.name, cell);
   const [card, ends] = cell.children;
