@@ -1,4 +1,5 @@
 import { parseRaftMessage } from "../consensus/raft-codec.ts";
+import { needsAdmission } from "./admission/acting-limits.ts";
 import type { RestartInput } from "./contracts/machine-inputs.ts";
 import { isQuorate } from "./contracts/node-facts.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
@@ -120,7 +121,8 @@ function receiveOrder(
   const { executor } = parts.planning;
   const { by, order } = message;
   if (fencing.stale.holdsOrder(node.definition, order, () => receive(parts, from, message))) return;
-  if (isTooLate(parts.leadership.leave, order)) refuseLate(node, from, message);
+  if (isTooLate(parts.leadership.leave, order)) refuse(node, from, message, "is about to leave");
+  else if (isTooEarly(parts, order)) refuse(node, from, message, "has not joined a quorum yet");
   else if (isStart(order) && !mayStart(node, executor, fencing)) {
     fencing.heldStarts.push({ from, message });
   } else if (!answeredAlready(node, executor, parts.standing.begun, from, message)) {
@@ -185,13 +187,13 @@ function receiveRecovery(
 
 /** A coordinator asks for the status of this node. */
 function receiveCollect(parts: NodeParts, from: string, by: Coordination): void {
-  const { node, peers, fencing } = parts;
+  const { node, peers } = parts;
   const { leave, attachment } = parts.leadership;
   const { executor } = parts.planning;
   const { held, begun } = parts.standing;
   sendAwaitedNodes(node, peers.restarts, from);
   reportDueStarts(node, held, from, by);
-  answerCollect(node, attachment, fencing, from, by);
+  answerCollect(node, attachment, parts, from, by);
   // A new DC does not know the clocks of the members yet.
   peers.trust.clockDue = node.now;
   node.events.later(() => {
@@ -285,19 +287,27 @@ function isTooLate(leave: LeaveSequence, order: NodeOrder): boolean {
   return leave.isReleased && isStart(order);
 }
 
+/** The others may count this node as off. An acting coordinator may not know that yet. */
+function isTooEarly({ node, peers }: NodeParts, order: NodeOrder): boolean {
+  return (
+    !peers.ownReport.isAdmitted && order.kind === "execute" && needsAdmission(node, order.request)
+  );
+}
+
 function isStart(order: NodeOrder): boolean {
   return order.kind === "execute" && STARTING.has(order.request.operation);
 }
 
 const STARTING: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
 
-function refuseLate(
+function refuse(
   node: ThisNode,
   from: string,
   { by, order }: Extract<NodeMessage, { t: "order" }>,
+  why: string,
 ): void {
   if (order.kind !== "execute") return;
-  const detail = `${node.self} is about to leave`;
+  const detail = `${node.self} ${why}`;
   node.send(from, { t: "done", by, key: order.request.key, ok: false, detail });
 }
 

@@ -18,7 +18,8 @@ export function fromMembership(parts: NodeParts, outputs: readonly MembershipOut
   const { node } = parts;
   for (const output of outputs) {
     if (output.kind === "view") newView(parts, output.view);
-    else if (output.kind === "advertise") parts.peers.advert.setView(output.viewId, output.quorate);
+    else if (output.kind === "advertise")
+      parts.peers.advert.setView(output.viewId, output.quorate, output.seats);
     else node.out.push(output.kind === "note" ? adjustMembershipNote(parts, output) : output);
   }
 }

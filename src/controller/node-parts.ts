@@ -2,6 +2,9 @@ import { Balancer } from "../balancing/balancer.ts";
 import { LocalManager } from "../lrm/local-manager.ts";
 import { writtenNodeId } from "../model/definition/node-ids.ts";
 import { interfaceFaultName, readInterfaceFault } from "../model/network/interface-fault.ts";
+import { withinLimits, withoutMoves } from "./admission/acting-limits.ts";
+import { Admission } from "./admission/admission.ts";
+import { WaitingNodes } from "./admission/waiting-nodes.ts";
 import { ClusterBlocks } from "./blocks/cluster-blocks.ts";
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
 import { withSurplusAddressesFirst } from "./contracts/kept-resources.ts";
@@ -43,6 +46,8 @@ import { ForcedTakeovers } from "./takeover/forced-takeovers.ts";
 export class NodeParts {
   readonly node: NodeContext;
   readonly peers: Peers;
+  readonly admission = new Admission();
+  readonly waiting: WaitingNodes;
   readonly leadership = new Leadership();
   readonly definition: ClusterDefinition;
   readonly takeover: ForcedTakeovers;
@@ -63,6 +68,7 @@ export class NodeParts {
     const node = new NodeContext(options, this);
     this.node = node;
     this.peers = new Peers(options);
+    this.waiting = new WaitingNodes(node, this.peers, () => this.planning.coordinator.status);
     this.definition = new ClusterDefinition(options, {
       isSupported: () => node.olderNodes().length === 0,
       mayBeExcluded: () =>
@@ -102,13 +108,15 @@ export class NodeParts {
   }
 
   #coordinatorContext({ self, incarnation, ...options }: NodeOptions): CoordinatorContext {
-    const { node, peers, definition, fencing, standing } = this;
+    const { node, peers, definition, fencing, standing, waiting } = this;
+    const own = peers.ownReport;
     const activeDefinition = definition.active;
     const status = () => this.planning.coordinator.status;
     return {
       ...{ self, incarnation, planner: options.planner, slicedPlanner: options.slicedPlanner },
       policy: (wall) =>
         mustWait(node, peers, activeDefinition, status(), fencing) ||
+        waiting.awaitsRecords ||
         (node.graceMs === 0 && maySoonBeQuorate(node, peers.lostQuorum)) ||
         standing.delaysPlans(node, this.planning.coordinator)
           ? undefined
@@ -117,7 +125,8 @@ export class NodeParts {
         const { coordinator } = this.planning;
         const ordered = withSurplusAddressesFirst(withoutStaleStarts(plan, allRemnants(this)));
         const due = withoutEarlyReturns(node.definition, coordinator, ordered);
-        return withShutdownsLast(coordinator, this.grace.restrict(node, status(), due));
+        const allowed = withinLimits(node, own, status(), waiting.restrict(due));
+        return withShutdownsLast(coordinator, this.grace.restrict(node, status(), allowed));
       },
       isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,
@@ -127,15 +136,17 @@ export class NodeParts {
         ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
         ...trustAttributes(node, peers.trust, name),
       }),
-      prepared: (statuses, policy) =>
-        withoutStaleCopies(
+      prepared: (statuses, policy) => {
+        const reported = withoutMoves(node, own, status(), waiting.prepared(statuses));
+        return withoutStaleCopies(
           node,
           fencing,
           this.retries.prepared(
-            this.blocks.prepared(statuses, policy, allRemnants(this, policy)),
+            this.blocks.prepared(reported, policy, allRemnants(this, policy)),
             policy,
           ),
-        ),
+        );
+      },
     };
   }
 }

@@ -135,7 +135,7 @@ export function statusReport(
   });
   const { status } = parts.planning.coordinator;
   return withAbsentNodes(
-    withGrace(parts, withHostWarnings(report)),
+    withGrace(parts, parts.waiting.describe(withHostWarnings(report))),
     plan,
     status,
     node.incidents.timeline,
@@ -182,7 +182,7 @@ function quorumReport({ node, peers, definition }: NodeParts): StatusReport["quo
       : { waitsFor: { code, nodes: verdict.waitingFor } }),
     ...(!isQuorate(node) &&
       store.mayBeOutdated && { mayBeOutdated: true, olderNodes: node.olderNodes() }),
-    policy: noQuorumPolicyOf(node, peers.membership, peers.links, peers.cutOff, activeDefinition),
+    policy: noQuorumPolicyOf(node, peers, activeDefinition),
     tieBreaker: tieBreakerReport(node, peers.arbitration),
   };
 }
@@ -226,7 +226,9 @@ function transitionReport(parts: NodeParts): TransitionReport {
   const waitsFor =
     node.by === undefined
       ? undefined
-      : (awaitedBy(node, restarts, takeovers, coordinator.status) ?? graceWait(parts));
+      : (awaitedBy(node, restarts, takeovers, coordinator.status) ??
+        graceWait(parts) ??
+        probingWait(parts));
   const total = coordinator.plan?.actions.length ?? 0;
   return {
     state:
@@ -243,6 +245,11 @@ function transitionReport(parts: NodeParts): TransitionReport {
     waitingFor: waitsFor === undefined ? null : (transitionWaitWords(waitsFor) ?? null),
     ...(waitsFor === undefined ? {} : { waitsFor }),
   };
+}
+
+function probingWait({ waiting }: NodeParts): TransitionWait | undefined {
+  const nodes = waiting.probing();
+  return nodes.length === 0 ? undefined : { code: "PROBING", nodes };
 }
 
 /** The reason why planning is suspended, if any. */

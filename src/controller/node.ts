@@ -36,6 +36,7 @@ import { configureStops } from "./planning/stop-plan.ts";
 import { keepTimelineAtExit } from "./reports/timeline-rules.ts";
 import { makeRequests } from "./request-ports.ts";
 import { type HealthQuestion, resourceHealth } from "./resource-health.ts";
+import { ownShare } from "./settings/fencing-priority.ts";
 import { settleAddressRights } from "./settle-address-rights.ts";
 import { settleGrace } from "./settle-grace.ts";
 import { beginFirstStart, beginRemainingStarts } from "./standing/begun-starts.ts";
@@ -138,6 +139,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const { node } = parts;
     const first = earliest([
       parts.peers.nextDeadline(node),
+      parts.admission.nextDeadline(),
       parts.leadership.nextDeadline(),
       parts.definition.nextDeadline(parts.peers.listening),
       parts.planning.nextDeadline(node),
@@ -206,6 +208,9 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleFencing(node, parts.fencing, coordinator.plan);
     this.#takeEvents();
     parts.peers.releases.record(node);
+    parts.admission.reconcile(node, parts.peers, parts.planning);
+    parts.waiting.learnIncarnations();
+    this.#takeEvents();
     parts.requests.watcher.reconcile(node);
     parts.takeover.settle(node, parts.definition.store, coordinator.status, parts.fencing);
     parts.peers.shares.settle(node, coordinator.plan);
@@ -216,7 +221,10 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleGrace(parts);
     settleAddressRights(parts);
     this.#takeEvents();
-    settleOwnWatchdog(node, executor, parts.fencing, parts.grace.own.havePeersLeft);
+    settleOwnWatchdog(node, executor, parts.fencing, {
+      havePeersLeft: parts.grace.own.havePeersLeft,
+      isStuckOutside: parts.peers.ownReport.isStuck && node.view?.isWaiting === true,
+    });
     settleWatchdogs(node, coordinator.status, parts.fencing);
     this.#takeEvents();
     settleUnfencing(node, activeDefinition, executor, parts.fencing);
@@ -309,7 +317,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       this.#takeEvents();
       this.#dcChanges();
     }
-    settleAttachment(node, parts.leadership.attachment, parts.planning.executor, parts.fencing);
+    settleAttachment(node, parts.leadership.attachment, parts.planning.executor, parts);
     this.#takeEvents();
     if (parts.planning.coordinator.settled && parts.requests.handler.isWaitedFor) {
       this.#dispatch("requests", { kind: "settled" });
@@ -344,7 +352,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     const facts = { wanted, lost: hasChanged ? lost : undefined };
     settleDcRole(node, activeDefinition, coordinator, fencing, facts);
     if (wanted?.acting === true) {
-      node.events.later(() => fenceForQuorum(node, peers, activeDefinition, executor, fencing));
+      node.events.later(() => fenceForQuorum(parts));
     }
     this.#takeEvents();
   }
@@ -358,6 +366,8 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       definitionVersion: node.cib.definition?.version ?? 0,
       active: parts.planning.executor.activeResources(),
       load: parts.planning.executor.load(),
+      share: () => ownShare(node.definition, parts.planning.executor.leftActive()),
+      report: parts.peers.ownReport.advertised(node),
     });
     if (body !== undefined) {
       node.out.push({ kind: "messaging", command: { kind: "advertise", body } });

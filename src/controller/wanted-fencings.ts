@@ -2,7 +2,6 @@ import type { Millis } from "../core/units.ts";
 import type { FenceOperation } from "../fencing/fence-types.ts";
 import { isActing } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
-import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { startFencing } from "./fencing/cluster-fencing.ts";
 import { backOff, listenDelay, planDelay, startupLeft } from "./fencing/fencing-delays.ts";
@@ -13,11 +12,10 @@ import type { FencingAnswer, FencingState } from "./fencing/fencing-state.ts";
 import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
 import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
-import type { Peers } from "./peers/peers.ts";
+import type { NodeParts } from "./node-parts.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
 import { fencingOperation, fencingTimeout, localTurn } from "./settings/fencing-priority.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
-import type { OrderExecutor } from "./state/order-executor.ts";
 
 /** Starts a fencing that the plan requires. */
 export function fenceForPlan(
@@ -63,13 +61,10 @@ export function fenceForPlan(
  * may have changed. A clean leave counts only if this daemon saw it: since a record was stored, the
  * peer may have returned and even fenced this node.
  */
-export function fenceForQuorum(
-  node: ThisNode,
-  peers: Peers,
-  activeDefinition: ActiveDefinition,
-  executor: OrderExecutor,
-  fencing: FencingState,
-): void {
+export function fenceForQuorum(parts: NodeParts): void {
+  const { node, peers, fencing } = parts;
+  const { executor } = parts.planning;
+  const activeDefinition = parts.definition.active;
   const { view, definition } = node;
   if (view === undefined || !isActing(node) || awaitsRestart(peers.restarts)) return;
   // The other side has taken over, and this side has stale copies.
@@ -91,8 +86,8 @@ export function fenceForQuorum(
   }
   const isAfterBoot = view.quorum.reason === "may-be-outdated";
   if (isAfterBoot && targets.length === 0) dropAllWaiting(node, fencing);
-  // Without having heard a peer, this node could not lead even after the fencing (`raft.ts`, rule 6 b).
-  if (!isAfterBoot && node.incarnations.size === 0) return;
+  // This node could not lead even after the fencing (`raft.ts`, rule 6 b).
+  if (!isAfterBoot && (!peers.ownReport.hasHadQuorum || node.incarnations.size === 0)) return;
   for (const target of targets) {
     const key = `quorum-${target}`;
     if (

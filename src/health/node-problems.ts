@@ -14,7 +14,9 @@ export function nodeProblems(row: NodeReport, report: StatusReport): Problem[] {
   switch (row.state) {
     case "unclean": {
       const state =
-        why?.code === "LOST" ? `${detail}` : `unclean: ${detail ?? "it may still run resources"}`;
+        why?.code === "LOST" || why?.code === "WAITING"
+          ? `${detail}`
+          : `unclean: ${detail ?? "it may still run resources"}`;
       const advice =
         report.fencing.enabled && !isAlive(row) && !mayBeStarting(row)
           ? `if you know that it is off${confirmAdvice(report, node)}`

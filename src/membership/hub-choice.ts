@@ -3,6 +3,8 @@ import { HOPS_MAX, type ViewDecision } from "./view-id.ts";
 
 /** The criteria for choosing the hub, which decides the membership. */
 export interface HubRank {
+  /** It has a seat in a quorate view. Members never follow a newcomer. */
+  readonly isHolder?: boolean;
   /** How many nodes it hears: the more, the more broken pairs it can judge. */
   readonly size: number;
   /** The node is already the hub. A repaired link must not replace it. */
@@ -17,6 +19,7 @@ export interface HubRank {
 export function chooseDecision(
   own: HubRank,
   mutual: readonly HeardPeer[],
+  isHolder: (peer: HeardPeer) => boolean = () => false,
 ): ViewDecision | undefined {
   const neighbours = new Set([own.name, ...mutual.map((peer) => peer.name)]);
   let chosen: ViewDecision | undefined;
@@ -30,7 +33,7 @@ export function chooseDecision(
     const isOut = decision.excluded.flat().includes(former);
     const passesOn = hops === 1 && !neighbours.has(former) && !isOut;
     const size = peer.hears.size + (passesOn ? 0.5 : 0);
-    const rank = { size, decides: hops === 0, name: peer.name };
+    const rank = { isHolder: isHolder(peer), size, decides: hops === 0, name: peer.name };
     if (!isBetterHub(rank, best)) continue;
     chosen = { ...decision, hops: hops + 1 };
     best = rank;
@@ -39,6 +42,7 @@ export function chooseDecision(
 }
 
 function isBetterHub(a: HubRank, b: HubRank): boolean {
+  if (!a.isHolder !== !b.isHolder) return a.isHolder === true;
   if (a.size !== b.size) return a.size > b.size;
   if (a.decides !== b.decides) return a.decides;
   return a.name < b.name;

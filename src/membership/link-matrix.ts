@@ -116,6 +116,11 @@ export class LinkMatrix {
     return this.#doubted.size > 0;
   }
 
+  /** Whether this node or one of its peers hears `name`. */
+  isAlive(name: string): boolean {
+    return this.#hearing.isAlive(name);
+  }
+
   /** The pairs that count as broken. */
   broken(): readonly Pair[] {
     if (!this.needsHub) return [];

@@ -1,9 +1,10 @@
 import type { Tick } from "../core/machine.ts";
 import type { Note } from "../core/note.ts";
 import type { Millis } from "../core/units.ts";
-import type { PeerEvent } from "../model/cluster/peer.ts";
+import type { PeerEvent, Share } from "../model/cluster/peer.ts";
 import type { QuorumSettings } from "../model/definition/definition.ts";
 import type { QuorumQuestion, TieBreakVerdict } from "./quorum.ts";
+import type { SeatSupport } from "./seats.ts";
 import type { View } from "./view.ts";
 
 export interface MembershipOptions {
@@ -15,6 +16,8 @@ export interface MembershipOptions {
   readonly formDelayMs: Millis;
   /** How long two living nodes may not hear each other before one is left out. Default 500. */
   readonly graceMs?: Millis;
+  /** What this node serves at present. */
+  readonly ownShare?: () => Share | undefined;
 }
 
 export type MembershipInput =
@@ -33,6 +36,9 @@ export type MembershipInput =
       readonly nodes: readonly string[];
       readonly awaited?: QuorumQuestion["awaited"];
     }
+  | { readonly kind: "seats"; readonly support: SeatSupport }
+  /** The members whose daemons are restarting. They keep their seats. */
+  | { readonly kind: "reserved"; readonly nodes: readonly string[] }
   /** A cut that was shorter than this is over as soon as it is repaired. */
   | { readonly kind: "tolerate"; readonly ms: Millis }
   /** That node is certain not to act until it is seen again. */
@@ -48,4 +54,9 @@ export type MembershipOutput =
   /** Members or quorum changed. */
   | { readonly kind: "view"; readonly view: View }
   /** Fields for this node's advertisements. */
-  | { readonly kind: "advertise"; readonly viewId: string; readonly quorate: boolean };
+  | {
+      readonly kind: "advertise";
+      readonly viewId: string;
+      readonly quorate: boolean;
+      readonly seats: string | undefined;
+    };

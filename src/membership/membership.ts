@@ -14,8 +14,9 @@ import {
   type QuorumVerdict,
   type TieBreakVerdict,
 } from "./quorum.ts";
+import { Seats } from "./seats.ts";
 import { type LostNode, peersNotIn, type View, type ViewPeer } from "./view.ts";
-import { chooseGroups } from "./view-formation.ts";
+import { chooseGroups, type Worth } from "./view-formation.ts";
 import {
   areTogether,
   type Exclusions,
@@ -35,21 +36,24 @@ type Departure = Pick<LostNode, "reason" | "lastHeard">;
  *    incarnation is a leave followed by a join.
  * 2. While all links work, all nodes form the same view. If A and B lose contact while both hear C, one must
  *    be excluded, and only a node that hears both can choose. The *hub* decides for its neighbours. It is the
- *    node that hears the most nodes; ties go to the current hub, then to the lower name.
- * 3. The hub excludes the smallest set that covers all broken pairs, and divides the excluded nodes by the
+ *    member of a quorate view, or else the node, that hears the most nodes; ties go to the current hub, then to
+ *    the lower name.
+ * 3. The hub excludes the cheapest set that covers all broken pairs, and divides the excluded nodes by the
  *    same rule (`view-formation.ts`). It publishes the decision in its view id, which followers relay for at
  *    most two hops. Every node acts on the decision that it advertises, and drops any peer whose decision
  *    excludes it. So members agree as soon as the decisions have arrived, whatever they are.
  * 4. There is no hub while no pair is about to count as broken and no decision excludes a node. Otherwise
  *    every loss would make all nodes advertise one hub after another.
  * 5. Views settle. A pair counts as broken only after a grace time, and stays so after its repair for a time
- *    that doubles with each break (`link-matrix.ts`). New nodes never displace the members of a settled view.
+ *    that doubles with each break (`link-matrix.ts`). A newcomer never displaces a member (`seats.ts`).
  * 6. Safety does not depend on views: an election always needs a quorum of votes.
  */
 export class Membership implements Machine<MembershipInput, MembershipOutput> {
   readonly #self: string;
   readonly #formDelayMs: Millis;
   readonly #matrix: LinkMatrix;
+  readonly #seats: Seats;
+  readonly #ownShare: MembershipOptions["ownShare"];
   readonly #timers = new Timers<"form">();
   readonly #heard = new Map<string, HeardPeer>();
   readonly #departures = new Map<string, Departure>();
@@ -66,6 +70,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #knownAt: Instant = Number.NEGATIVE_INFINITY;
   /** There was nothing for a hub to decide when the view was last formed. */
   #isUndisputed = false;
+  /** A node that could be a member lacks a seat, so any advertisement may admit it. */
+  #hasCandidates = false;
   #ownExclusions: Exclusions = [];
   #view: View | undefined;
   #advertised = "";
@@ -77,10 +83,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#settings = options.quorum;
     this.#formDelayMs = options.formDelayMs;
     this.#matrix = new LinkMatrix(options.self, options.graceMs ?? 500);
+    this.#seats = new Seats(options.self, options.graceMs ?? 500);
+    this.#seats.define(options.nodes.map(({ name }) => name));
+    this.#ownShare = options.ownShare;
   }
 
   nextDeadline(): Instant | undefined {
-    return earliest([this.#timers.next(), this.#matrix.nextDeadline()]);
+    return earliest([this.#timers.next(), this.#matrix.nextDeadline(), this.#seats.nextDeadline()]);
   }
 
   /** The view in force; undefined before the first step. */
@@ -91,6 +100,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   /** When the newly heard nodes become members; undefined if none is waiting. */
   get joinsAt(): Instant | undefined {
     return this.#timers.deadline("form");
+  }
+
+  /** The members whose daemons are restarting. */
+  get reserved(): ReadonlySet<string> {
+    return this.#seats.reserved;
   }
 
   /** The version of the definition that each living node says it runs. */
@@ -129,8 +143,10 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   step(now: Instant, input: MembershipInput): readonly MembershipOutput[] {
     this.#outputs = [];
     this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
-    const isCalm = this.#timers.takeExpired(this.#knownAt).length === 0 && this.#isUndisputed;
-    const isMinor = isCalm && this.#isMinor(input);
+    const isDue = (this.#seats.nextDeadline() ?? Number.POSITIVE_INFINITY) <= this.#knownAt;
+    const isCalm =
+      this.#timers.takeExpired(this.#knownAt).length === 0 && !isDue && this.#isUndisputed;
+    const isMinor = isCalm && !this.#hasCandidates && this.#isMinor(input);
     const isAboutOutsider = this.#isAboutOutsider(input);
     this.#take(now, input);
     this.#matrix.update(this.#knownAt, this.#heard);
@@ -148,6 +164,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return (
       known?.incarnation === incarnation &&
       known.advert.viewId === advert.viewId &&
+      (known.advert.seats === advert.seats || (this.#seats.isHolder && members.includes(node))) &&
       (this.#seenAll || known.advert.quorate === advert.quorate) &&
       known.hears.has(this.#self) === hears.includes(this.#self) &&
       hears.every(
@@ -186,6 +203,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       case "rules":
         this.#nodes = input.nodes;
         this.#settings = input.quorum;
+        this.#seats.define(input.nodes.map(({ name }) => name));
+        return;
+      case "seats":
+        this.#seats.support = input.support;
+        return;
+      case "reserved":
+        this.#seats.reserved = new Set(input.nodes);
         return;
       case "tolerate":
         this.#matrix.toleratedMs = input.ms;
@@ -210,6 +234,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       const { reason, lastHeard } = event;
       this.#departures.set(event.node, { reason, lastHeard });
       if (reason === "left") this.#dismissed.set(event.node, "left");
+      if (reason === "restarted") this.#reserve(event.node);
     } else if (event.kind === "peer-up" || event.kind === "peer-advert") {
       const { node: name, incarnation, advert } = event;
       if (name === this.#self) return;
@@ -224,9 +249,17 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       const decision =
         known?.advert.viewId === advert.viewId ? known.decision : parseViewId(advert.viewId);
       this.#heard.set(name, { name, incarnation, advert, decision, hears });
+      this.#seats.noteShare(name, advert.serves);
       if (isSame) return;
+      this.#seats.noteArrival();
       this.#timers.set("form", now + this.#formDelayMs);
     }
+  }
+
+  /** Keeps the seat of a member that restarted unannounced, until the next `reserved` input. */
+  #reserve(name: string): void {
+    if (!this.#view?.members.includes(name)) return;
+    this.#seats.reserved = new Set([...this.#seats.reserved, name]);
   }
 
   // --- Choosing the members.
@@ -240,7 +273,12 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const exclusions = decision === undefined ? this.#decideExclusions() : decision.excluded;
     const before = new Map(this.#view?.peers.map((peer) => [peer.name, peer.incarnation]));
     const wanted = mutual.filter((peer) => areTogether(exclusions, peer.name, this.#self));
-    const members = wanted.filter((peer) => this.#hasUs(peer) && this.#mayEnter(peer, before));
+    const isMember = (peer: HeardPeer): boolean => before.get(peer.name) === peer.incarnation;
+    // Only new members wait for the forming delay.
+    const isForming = this.#timers.isSet("form");
+    const willing = wanted.filter((peer) => this.#hasUs(peer) && (!isForming || isMember(peer)));
+    const members = this.#seats.admit(willing, isMember);
+    this.#hasCandidates = members.length < willing.length;
     const evicted = mutual.filter((peer) => !wanted.includes(peer)).map((peer) => peer.name);
     const names = this.#nodes.map((node) => node.name).filter((name) => name !== this.#self);
     this.#emitView(members, evicted, heardElsewhere(names, members, exclusions));
@@ -253,11 +291,6 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return decision === undefined || areTogether(decision.excluded, peer.name, this.#self);
   }
 
-  /** Only new members wait for the forming delay. */
-  #mayEnter(peer: HeardPeer, before: ReadonlyMap<string, number>): boolean {
-    return !this.#timers.isSet("form") || before.get(peer.name) === peer.incarnation;
-  }
-
   /** Nodes of the definition that we hear and that hear us, by name. */
   #mutual(): readonly HeardPeer[] {
     const defined = new Set(this.#nodes.map((node) => node.name));
@@ -268,22 +301,44 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   /** The decision to follow; undefined if this node decides. */
   #hubDecision(mutual: readonly HeardPeer[]): ViewDecision | undefined {
-    const own = { size: this.#heard.size, decides: !this.#follows, name: this.#self };
-    const decision = this.#isUndisputed ? undefined : chooseDecision(own, mutual);
+    const { isHolder } = this.#seats;
+    const own = { isHolder, size: this.#heard.size, decides: !this.#follows, name: this.#self };
+    const decision = this.#isUndisputed
+      ? undefined
+      : chooseDecision(own, mutual, (peer) => this.#seats.of(peer) !== undefined);
     this.#follows = decision !== undefined;
     return decision;
   }
 
   #decideExclusions(): Exclusions {
+    const broken = this.#matrix.broken();
+    if (broken.length === 0) {
+      this.#ownExclusions = [];
+      return [];
+    }
     const votes = new Map(this.#nodes.map((node) => [node.name, node.votes]));
     const members = new Set(this.#view?.members ?? [this.#self]);
     const out = new Set(this.#ownExclusions.flat());
     const dc = latestDc(this.#heard.values());
-    this.#ownExclusions = chooseGroups(this.#matrix.broken(), (name) => {
+    this.#seats.noteShare(this.#self, this.#ownShare?.());
+    const claimOf = this.#seats.claims(this.#heard.values());
+    const worthOf = (name: string): Worth => {
       const isMember = members.has(name) && !out.has(name);
-      return { isDc: name === dc, isMember, votes: votes.get(name) ?? 0 };
-    });
+      return { ...claimOf(name), isDc: name === dc, isMember, votes: votes.get(name) ?? 0 };
+    };
+    this.#ownExclusions = chooseGroups(broken, worthOf, (excluded) => this.#shortfall(excluded));
     return this.#ownExclusions;
+  }
+
+  /** Half of the votes are better than a minority: a tie-breaker or fencing may give them quorum. */
+  #shortfall(excluded: readonly string[]): number {
+    if (this.#seats.support === "lacking") return 0;
+    const rest = this.#nodes
+      .map(({ name }) => name)
+      .filter((name) => this.#matrix.isAlive(name) || this.#seats.reserved.has(name))
+      .filter((name) => !excluded.includes(name));
+    const { quorate, evenSplit } = this.#quorumOf(new Set(rest));
+    return quorate ? 0 : evenSplit ? 1 : 2;
   }
 
   // --- Publishing the view.
@@ -299,6 +354,10 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     });
     const names = [this.#self, ...peers.map((peer) => peer.name)].sort();
     const quorum = this.#judge(new Set(names), members);
+    this.#seats.update(this.#knownAt, members, this.#heard.values(), (seats) =>
+      seats.size === names.length ? quorum.quorate : this.#quorumOf(seats).quorate,
+    );
+    const { isWaiting } = this.#seats;
     const joined = peersNotIn(peers, before?.peers ?? []).map((peer) => peer.name);
     const gone = peersNotIn(before?.peers ?? [], peers);
     const lost = gone.map((peer) => this.#lostNode(peer));
@@ -306,12 +365,14 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       before === undefined ||
       joined.length > 0 ||
       lost.length > 0 ||
+      before.isWaiting !== isWaiting ||
       JSON.stringify([before.quorum, before.evicted, before.elsewhere]) !==
         JSON.stringify([quorum, evicted, elsewhere]);
     if (!changed) return;
     if (before === undefined || joined.length > 0 || lost.length > 0) this.#formed += 1;
     const viewId = formatViewId(this.#formed, this.#self, []);
-    this.#view = { viewId, members: names, peers, joined, lost, evicted, elsewhere, quorum };
+    const outside = { evicted, elsewhere, isWaiting };
+    this.#view = { viewId, members: names, peers, joined, lost, ...outside, quorum };
     this.#outputs.push(...viewNotes(before, this.#view, this.#matrix.broken()));
     this.#outputs.push({ kind: "view", view: this.#view });
   }
@@ -324,21 +385,24 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   }
 
   #judge(names: ReadonlySet<string>, members: readonly HeardPeer[]): QuorumVerdict {
-    const excused = new Set(this.#excused);
     // Nodes that an operator confirmed to be off need not be waited for either.
     const confirmedOff = [...this.#dismissed]
       .filter(([, why]) => why === "operator")
       .map(([name]) => name);
-    const awaited = this.#nodes.filter((n) => n.votes > 0 && !excused.has(n.name));
+    const awaited = this.#nodes.filter((n) => n.votes > 0 && !this.#excused.has(n.name));
     const all = awaited.every((n) => names.has(n.name) || confirmedOff.includes(n.name));
     // A partition that has quorum has waited already (votequorum: so does a joining node).
     this.#seenAll ||= all || members.some((peer) => peer.advert.quorate);
+    return this.#quorumOf(names);
+  }
+
+  #quorumOf(names: ReadonlySet<string>): QuorumVerdict {
     return judgeQuorum({
       settings: this.#settings,
       nodes: this.#nodes,
       members: names,
       seenAll: this.#seenAll,
-      excused,
+      excused: this.#excused,
       awaited: this.#awaited,
       dismissed: new Set(this.#dismissed.keys()),
       tieBreak: this.#tieBreak,
@@ -355,10 +419,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       hops: 0,
     };
     const viewId = formatViewId(counter, former, exclusions, hops);
-    const text = `${viewId} ${view.quorum.quorate}`;
+    const seats = this.#seats.advertised();
+    const text = `${viewId} ${view.quorum.quorate} ${seats}`;
     if (text === this.#advertised) return;
     this.#advertised = text;
-    this.#outputs.push({ kind: "advertise", viewId, quorate: view.quorum.quorate });
+    this.#outputs.push({ kind: "advertise", viewId, quorate: view.quorum.quorate, seats });
   }
 }
 

@@ -1,5 +1,7 @@
+import type { Share } from "../model/cluster/peer.ts";
+
 /**
- * Chooses the nodes to exclude so that the rest all hear one another: the smallest set of nodes that covers
+ * Chooses the nodes to exclude so that the rest all hear one another: the cheapest set of nodes that covers
  * every broken pair (a vertex cover of the graph of broken pairs).
  */
 
@@ -12,6 +14,10 @@ export function pairOf(a: string, b: string): Pair {
 
 /** The reasons to keep a node, in order of importance. */
 export interface Worth {
+  /** The exclusive resources that it runs. */
+  readonly share?: Share;
+  /** A quorate view counts it as a member (`seats.ts`). */
+  readonly hasSeat?: boolean;
   /** The DC: leaving it out costs an election. */
   readonly isDc: boolean;
   /** Already in the view: a settled view stays. */
@@ -19,21 +25,41 @@ export interface Worth {
   readonly votes: number;
 }
 
+/** How far the remaining nodes are from a quorum; 0 if they have it. */
+export type Shortfall = (excluded: readonly string[]) => number;
+
+type Cost = (excluded: readonly string[]) => readonly number[];
+
 /** Above this many nodes in broken pairs the search gives way to a greedy choice. */
 const MAX_EXACT = 16;
 
 /**
- * The nodes to leave out: as few as possible; among equals not the DC, then those that cost the fewest
- * members, then the fewest votes, then the later names. A function of its arguments' values only.
+ * The nodes to leave out. The rest should have quorum, then keep the most resources, then the most seats, then
+ * the most nodes. Among equal choices the DC stays, then the members, then the votes, then the earlier names.
+ * A function of its arguments' values only.
  */
 export function chooseExcluded(
   broken: readonly Pair[],
   worthOf: (name: string) => Worth,
+  shortfall: Shortfall = () => 0,
 ): readonly string[] {
-  const pairs = [...broken].sort(([a, b], [c, d]) => compareText(a, c) || compareText(b, d));
-  const involved = new Set(pairs.flat());
-  const cover = involved.size > MAX_EXACT ? greedy(pairs, worthOf) : exact(pairs, worthOf);
-  return [...cover].sort();
+  const worths = new Map([...new Set(broken.flat())].sort().map((name) => [name, worthOf(name)]));
+  const cost: Cost = (names) => {
+    const sum = (measure: (worth: Worth) => number | boolean | undefined): number =>
+      names.reduce((total, name) => total + Number(measure(worths.get(name)!) ?? 0), 0);
+    return [
+      shortfall(names),
+      sum(({ share }) => Math.max(0, share?.priority ?? 0)),
+      sum(({ share }) => share?.count),
+      sum(({ hasSeat }) => hasSeat),
+      names.length,
+      sum(({ isDc }) => isDc),
+      sum(({ isMember }) => isMember),
+      sum(({ votes }) => votes),
+    ];
+  };
+  const covers = worths.size > MAX_EXACT ? greedyCovers(broken, worths, cost) : allCovers(broken);
+  return cheapest(covers, cost);
 }
 
 /**
@@ -43,9 +69,10 @@ export function chooseExcluded(
 export function chooseGroups(
   broken: readonly Pair[],
   worthOf: (name: string) => Worth,
+  shortfall?: Shortfall,
 ): readonly (readonly string[])[] {
   const groups: (readonly string[])[] = [];
-  let out = chooseExcluded(broken, worthOf);
+  let out = broken.length === 0 ? [] : chooseExcluded(broken, worthOf, shortfall);
   while (out.length > 0) {
     const rest = new Set(out);
     const further = chooseExcluded(
@@ -58,63 +85,58 @@ export function chooseGroups(
   return groups;
 }
 
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
+function cheapest(choices: readonly (readonly string[])[], cost: Cost): readonly string[] {
+  const priced = choices.map((names) => ({ names: [...names].sort(), price: cost(names) }));
+  return priced.reduce((best, next) => {
+    const order = next.price.map((each, i) => each - best.price[i]!).find((each) => each !== 0);
+    return (order === undefined ? next.names.join() > best.names.join() : order < 0) ? next : best;
+  }).names;
 }
 
-/** Branch on the first uncovered pair: one of its ends must go. Depth is bounded by the best. */
-function exact(pairs: readonly Pair[], worthOf: (name: string) => Worth): readonly string[] {
-  let best: readonly string[] | undefined;
-  const search = (chosen: readonly string[], rest: readonly Pair[]): void => {
-    const pair = rest[0];
-    if (pair === undefined) {
-      if (best === undefined || isBetter(chosen, best, worthOf)) best = chosen;
-      return;
+/** Includes every minimal cover: either a node goes, or all the nodes that it is cut off from. */
+function allCovers(pairs: readonly Pair[]): (readonly string[])[] {
+  const [name] = mostBroken(pairs);
+  if (name === undefined) return [[]];
+  return [[name], partnersOf([name], pairs)].flatMap((chosen) =>
+    allCovers(without(chosen, pairs)).map((rest) => [...chosen, ...rest]),
+  );
+}
+
+/** One cover that keeps the node with the most resources, one that keeps the seats, and a small one. */
+function greedyCovers(
+  pairs: readonly Pair[],
+  worths: ReadonlyMap<string, Worth>,
+  cost: Cost,
+): (readonly string[])[] {
+  const countOf = (name: string): number => worths.get(name)?.share?.count ?? 0;
+  const names = [...worths.keys()];
+  const busiest = names.reduce((a, b) => (countOf(b) > countOf(a) ? b : a));
+  const seated = names.filter((name) => worths.get(name)?.hasSeat);
+  const starts = [countOf(busiest) > 0 ? [busiest] : [], seated, []];
+  return starts.map((kept) => {
+    const chosen = partnersOf(kept, pairs);
+    for (let rest = without(chosen, pairs); rest.length > 0; rest = without(chosen, rest)) {
+      const worst = mostBroken(rest).map((name) => [name]);
+      chosen.push(...cheapest(worst, cost));
     }
-    if (best !== undefined && chosen.length + 1 > best.length) return;
-    for (const name of pair) {
-      search(
-        [...chosen, name],
-        rest.filter(([a, b]) => a !== name && b !== name),
-      );
-    }
-  };
-  search([], pairs);
-  return best ?? [];
+    return chosen;
+  });
 }
 
-function isBetter(
-  a: readonly string[],
-  b: readonly string[],
-  worthOf: (name: string) => Worth,
-): boolean {
-  if (a.length !== b.length) return a.length < b.length;
-  const cost = (names: readonly string[]) => {
-    const worths = names.map(worthOf);
-    const count = (test: (worth: Worth) => boolean) => worths.filter(test).length;
-    const votes = worths.reduce((sum, worth) => sum + worth.votes, 0);
-    return [count((worth) => worth.isDc), count((worth) => worth.isMember), votes];
-  };
-  const costB = cost(b);
-  for (const [i, costA] of cost(a).entries()) {
-    const difference = costA - (costB[i] ?? 0);
-    if (difference !== 0) return difference < 0;
-  }
-  return [...a].sort().join() > [...b].sort().join();
+/** The nodes that are in the most pairs. */
+function mostBroken(pairs: readonly Pair[]): string[] {
+  const degree = new Map<string, number>();
+  for (const name of pairs.flat()) degree.set(name, (degree.get(name) ?? 0) + 1);
+  const most = Math.max(...degree.values());
+  return [...degree.keys()].filter((name) => degree.get(name) === most).sort();
 }
 
-/** Repeatedly removes the node that is in the most broken pairs. */
-function greedy(pairs: readonly Pair[], worthOf: (name: string) => Worth): readonly string[] {
-  const chosen: string[] = [];
-  let rest = pairs;
-  while (rest.length > 0) {
-    const degree = new Map<string, number>();
-    for (const name of rest.flat()) degree.set(name, (degree.get(name) ?? 0) + 1);
-    const most = Math.max(...degree.values());
-    const worst = [...degree.keys()].filter((name) => degree.get(name) === most).sort();
-    const pick = worst.reduce((a, b) => (isBetter([a], [b], worthOf) ? a : b));
-    chosen.push(pick);
-    rest = rest.filter(([a, b]) => a !== pick && b !== pick);
-  }
-  return chosen;
+/** The other nodes that are cut off from one of `names`. */
+function partnersOf(names: readonly string[], pairs: readonly Pair[]): string[] {
+  const touched = pairs.filter((pair) => pair.some((name) => names.includes(name)));
+  return [...new Set(touched.flat())].filter((name) => !names.includes(name));
+}
+
+function without(names: readonly string[], pairs: readonly Pair[]): Pair[] {
+  return pairs.filter(([a, b]) => !names.includes(a) && !names.includes(b));
 }

@@ -28,6 +28,11 @@ export function viewNotes(
       note("warn", "member-evicted", `left out: ${nodes.join(", ")} (${cause})`, { nodes }),
     );
   }
+  if (view.isWaiting && !before?.isWaiting) {
+    const message =
+      "the other nodes have quorum without this node: it waits until it has contact with all of them";
+    notes.push(note("warn", "waiting-outside", message));
+  }
   const { quorate } = view.quorum;
   const explanation = quorumWords(view.quorum);
   if (before !== undefined && quorumWords(before.quorum) === explanation) return notes;

@@ -30,6 +30,8 @@ export interface View {
   /** Non-members that a member hears and that are not excluded. They may act together with that member. */
   readonly elsewhere: readonly string[];
   readonly quorum: QuorumVerdict;
+  /** This node hears members of a quorate view that does not admit it. */
+  readonly isWaiting?: boolean;
 }
 
 /** Those of `peers` that are not among `others`, in the same incarnation. */

@@ -1,4 +1,5 @@
 import type { Millis } from "../core/units.ts";
+import { readExtensions, writeExtensions } from "./advert-extensions.ts";
 import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 import type {
@@ -129,7 +130,7 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
   writer.text(body.dc);
   writer.varint(body.term);
   writer.varint(body.definitionVersion);
-  writer.text(body.level === undefined ? body.activeDigest : `${body.activeDigest}\n${body.level}`);
+  writer.text(writeExtensions(body));
   writer.f64(body.load);
   const heard = advert.heard.slice(0, MAX_HEARD);
   writer.varint(heard.length);
@@ -151,7 +152,7 @@ function readAdvert(reader: ByteReader): Advert {
     term: reader.varint(),
     quorate: (flags & FLAG.quorate) !== 0,
     definitionVersion: reader.varint(),
-    ...readDigest(reader),
+    ...readExtensions(reader.text()),
     load: reader.f64(),
     ...((flags & FLAG.packs) !== 0 && { readsPacks: true as const }),
     ...((flags & FLAG.grace) !== 0 && { supportsGrace: true as const }),
@@ -166,13 +167,6 @@ function readAdvert(reader: ByteReader): Advert {
     body,
     heard: readHeard(reader),
   };
-}
-
-/** All flags are taken, so the protocol level follows the digest, which no release interprets. */
-function readDigest(reader: ByteReader): Pick<Advert["body"], "activeDigest" | "level"> {
-  const text = reader.text();
-  const [, activeDigest = text, level] = /^(.*)\n([1-9]\d{0,8})$/s.exec(text) ?? [];
-  return level === undefined ? { activeDigest } : { activeDigest, level: Number(level) };
 }
 
 function readHeard(reader: ByteReader): Heard[] {

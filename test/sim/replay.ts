@@ -20,6 +20,8 @@ export function readArguments(args: readonly string[]) {
     options: {
       seeds: { type: "string" },
       edits: { type: "string" },
+      links: { type: "string" },
+      case: { type: "string" },
       nodes: { type: "string" },
       interval: { type: "string", default: "100" },
       from: { type: "string", default: "1" },

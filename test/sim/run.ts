@@ -7,6 +7,7 @@ import {
 } from "./cluster-simulation.ts";
 import { describeDecisions } from "./decision-time.ts";
 import { runEditCampaign } from "./edit-campaign.ts";
+import { runLinkCampaign, traceLinkCase } from "./links/link-campaign.ts";
 import { OPERATOR_PROFILES, type OperatorProfile } from "./operator-profiles.ts";
 import { simulateOperator } from "./operator-simulation.ts";
 import { PROFILES } from "./profiles.ts";
@@ -20,6 +21,7 @@ const ALL_PROFILES: readonly AnyProfile[] = [...PROFILES, ...OPERATOR_PROFILES];
 const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME] [--short] [--for SECONDS]
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
        npm run simulate -- --edits N [--from S | --seed S] [--for SECONDS]
+       npm run simulate -- --links all | --links N [--from S] | --case N [--lines N]
        npm run simulate -- --seed S [--profile NAME] [--short] [--lines N] [--node NAME]
 
 Runs whole clusters on virtual time under faults, and checks invariants after every step.
@@ -28,6 +30,8 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --short     faults for a shorter time, as the tests do; seeds mean something else then
 --nodes N   loses one node of N, and the DC of N: how long until it is missed, and until the others act
 --edits N   at least so many random edits of the definition, a third of them during a fault
+--links N   judges availability under broken links: all cases, or a sample of N for each cluster size
+--case N    the trace of one of those cases
 --seed S    one seed of every profile, with a readable trace of those that fail; of one profile
             the trace is always printed
 --profile   "operator" selects all profiles with the truthful operator
@@ -161,6 +165,10 @@ function main(): number {
     print(USAGE);
     return 2;
   }
+  if (values.links !== undefined)
+    return Math.min(1, runLinkCampaign(values.links, Number(values.from), print));
+  if (values.case !== undefined)
+    return Math.min(1, traceLinkCase(Number(values.case), Number(values.lines), print));
   if (values.nodes !== undefined) {
     const size = { nodes: Number(values.nodes), intervalMs: Number(values.interval) };
     const { lines, isWithin } = describeDecisions(size, Number(values.seeds ?? 3));

@@ -20,7 +20,7 @@ export function settleOwnWatchdog(
   node: ThisNode,
   executor: OrderExecutor,
   fencing: FencingState,
-  havePeersLeft: boolean,
+  { havePeersLeft, isStuckOutside }: Record<"havePeersLeft" | "isStuckOutside", boolean>,
 ): void {
   const { definition } = node;
   const { selfFence, afterDisarming } = fencing;
@@ -37,7 +37,8 @@ export function settleOwnWatchdog(
     runsNothing: !isActive,
     asked: fencing.heldStarts.length > 0 || fencing.stale.isCountedOff,
     isInGrace: node.isInGrace,
-    servesDc: executor.servesDc,
+    // A DC that has heard this node's report relies on the reset.
+    servesDc: executor.servesDc || isStuckOutside,
     leavesActive: afterDisarming !== undefined,
     isRecorded,
     havePeersLeft,

@@ -25,7 +25,7 @@ const ANSWER_MS: Millis = 250;
 const STOP_AGAIN_MS: Millis = 10_000;
 
 /** A resource that the definition no longer has is treated as requiring fencing. */
-function requiresFencing({ choices, policy }: Definition, instance: string): boolean {
+export function requiresFencing({ choices, policy }: Definition, instance: string): boolean {
   return (
     choices.fencingEnabled &&
     operationLimits(policy).get(resourceIdOf(instance))?.needsFencing !== false

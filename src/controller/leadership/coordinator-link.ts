@@ -4,6 +4,7 @@ import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-fact
 import type { Coordination } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
+import type { Peers } from "../peers/peers.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
@@ -18,6 +19,12 @@ import type { OrderExecutor } from "../state/order-executor.ts";
 const PATIENCE_MS: Millis = 300;
 /** The interval at which `ask-me` is repeated. */
 const RESEND_MS: Millis = 1_000;
+
+/** The parts that must know of a collection before it is answered. */
+interface Collected {
+  readonly fencing: FencingState;
+  readonly peers: Peers;
+}
 
 /** Tracks a member's wait for its coordinator to collect its status. */
 export class CoordinatorLink {
@@ -43,7 +50,7 @@ export class CoordinatorLink {
 export function answerCollect(
   node: ThisNode,
   attachment: CoordinatorLink,
-  fencing: FencingState,
+  { fencing, peers }: Collected,
   from: string,
   by: Coordination,
 ): void {
@@ -51,6 +58,7 @@ export function answerCollect(
   const obeys = isTogether && !outranksCoordinator(node, from, by);
   attachment.early = obeys ? undefined : { from, by };
   if (obeys && !by.acting && by.term >= node.election.term) fencing.stale.collectedByDc();
+  if (obeys && !by.acting) peers.ownReport.collectedByDc(node);
   if (obeys) node.events.add("member", { kind: "collect", from, by, held: heldKeys(fencing) });
   else node.events.add("member", { kind: "show", from, by });
 }
@@ -75,7 +83,7 @@ export function settleAttachment(
   node: ThisNode,
   attachment: CoordinatorLink,
   executor: OrderExecutor,
-  fencing: FencingState,
+  collected: Collected,
 ): void {
   const leader = coordinatorOf(node);
   logCoordinator(node, attachment, leader);
@@ -85,7 +93,7 @@ export function settleAttachment(
     early.from === leader &&
     !outranksCoordinator(node, leader, early.by)
   ) {
-    answerCollect(node, attachment, fencing, early.from, early.by);
+    answerCollect(node, attachment, collected, early.from, early.by);
     node.events.later(() => awaitCollection(node, attachment, executor, leader));
   } else awaitCollection(node, attachment, executor, leader);
 }

@@ -1,5 +1,11 @@
 import { RAFT_DEFAULTS } from "../../consensus/raft-types.ts";
-import { type AdvertBody, equalsIgnoringHints, PROTOCOL_LEVEL } from "../../model/cluster/peer.ts";
+import {
+  type AdvertBody,
+  equalsIgnoringHints,
+  PROTOCOL_LEVEL,
+  type Share,
+  servesSame,
+} from "../../model/cluster/peer.ts";
 
 /** The advertised state of the node, apart from the view. */
 export interface AdvertFacts {
@@ -9,22 +15,34 @@ export interface AdvertFacts {
   /** Names of the active resources. */
   readonly active: readonly string[];
   readonly load: number;
+  /** Called only when `active` is a new list. */
+  readonly share: () => Share;
+  readonly report: AdvertBody["report"];
 }
 
 /** Builds the node's advertisement. A change of load alone does not produce a new one. */
 export class AdvertWriter {
   #viewId = "";
   #quorate = false;
+  #seats: string | undefined;
+  #serves: Share | undefined;
   #last: AdvertBody | undefined;
   #digest: { active: readonly string[]; text: string } = { active: [], text: "" };
 
-  setView(viewId: string, quorate: boolean): void {
+  /** What this node serves, as last advertised. */
+  get serves(): Share | undefined {
+    return this.#serves;
+  }
+
+  setView(viewId: string, quorate: boolean, seats: string | undefined): void {
     this.#viewId = viewId;
     this.#quorate = quorate;
+    this.#seats = seats;
   }
 
   /** Returns the new advertisement, or undefined if it is unchanged. */
   write(facts: AdvertFacts): AdvertBody | undefined {
+    this.#follow(facts);
     const body: AdvertBody = {
       priority: RAFT_DEFAULTS.priority,
       viewId: this.#viewId,
@@ -32,25 +50,30 @@ export class AdvertWriter {
       term: facts.term,
       quorate: this.#quorate,
       definitionVersion: facts.definitionVersion,
-      activeDigest: this.#digestOf(facts.active),
+      activeDigest: this.#digest.text,
       load: facts.load,
       supportsGrace: true,
       level: PROTOCOL_LEVEL,
+      seats: this.#seats,
+      serves: this.#serves,
+      report: facts.report,
     };
     if (this.#last !== undefined && isSame(this.#last, body)) return undefined;
     this.#last = body;
     return body;
   }
 
-  #digestOf(active: readonly string[]): string {
-    // The list keeps its identity while its contents are unchanged.
-    if (this.#digest.active !== active) this.#digest = { active, text: digestOf(active) };
-    return this.#digest.text;
+  #follow({ active, share }: AdvertFacts): void {
+    // The list keeps its identity while its resources and their roles are unchanged.
+    if (this.#digest.active === active) return;
+    this.#digest = { active, text: digestOf(active) };
+    const { priority, count } = share();
+    this.#serves = count === 0 ? undefined : { priority: Math.trunc(priority), count };
   }
 }
 
 function isSame(a: AdvertBody, b: AdvertBody): boolean {
-  return equalsIgnoringHints(a, b) && a.activeDigest === b.activeDigest;
+  return equalsIgnoringHints(a, b) && a.activeDigest === b.activeDigest && servesSame(a, b);
 }
 
 function digestOf(active: readonly string[]): string {

@@ -1,10 +1,11 @@
 import type { Millis } from "../../core/units.ts";
+import type { Share } from "../../model/cluster/peer.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { compareShares, plannedShare, type Share } from "../settings/fencing-priority.ts";
+import { compareShares, plannedShare } from "../settings/fencing-priority.ts";
 import { RecordWriter, recorded } from "../state/node-records.ts";
 
 /** A permanent node attribute: the priority and the number of its exclusive resources that are not quick. */

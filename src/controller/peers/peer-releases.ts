@@ -1,46 +1,63 @@
-import { type PeerEvent, PROTOCOL_LEVEL } from "../../model/cluster/peer.ts";
+import type { SeatSupport } from "../../membership/seats.ts";
+import type { PeerEvent } from "../../model/cluster/peer.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
-/** A cluster attribute: the nodes that support this protocol level, separated by spaces. */
-const RECORD = `#fencing-level-${PROTOCOL_LEVEL}`;
+/** The protocol levels of 0.4 (epochs, final fencing, head starts) and 0.5 (seats, reports of waiting nodes). */
+const LEVEL = { epochs: 4, seats: 5 } as const;
+
+/** A cluster attribute: the nodes that support that protocol level, separated by spaces. */
+function recordName(level: number): string {
+  return `#fencing-level-${level}`;
+}
 
 /**
- * Tracks which nodes follow the current protocol level. A peer's last advertisement decides. For a
- * peer that this daemon has not heard, the record in the CIB does.
+ * Tracks which protocol level each node follows. A peer's last advertisement decides. For a peer that this daemon
+ * has not heard, the records in the CIB do.
  */
 export class PeerReleases {
-  readonly #isCurrent = new Map<string, boolean>();
-  #isWriting = false;
+  readonly #levels = new Map<string, number>();
+  readonly #writing = new Set<number>();
 
   heard(event: PeerEvent): void {
-    if (event.kind !== "peer-up") return;
-    this.#isCurrent.set(event.node, (event.advert.level ?? 0) >= PROTOCOL_LEVEL);
+    if (event.kind === "peer-up") this.#levels.set(event.node, event.advert.level ?? 0);
   }
 
-  olderNodes(node: NodeFacts): string[] {
-    const isCurrent = (name: string): boolean =>
-      name === node.self ||
-      (this.#isCurrent.get(name) ?? recordOf(node)?.split(" ").includes(name) ?? false);
+  /** The nodes that are not known to support a level. */
+  olderNodes(node: NodeFacts, level: number = LEVEL.epochs): string[] {
+    const isCurrent = (name: string): boolean => {
+      const heard = this.#levels.get(name);
+      if (name === node.self || heard !== undefined) return (heard ?? level) >= level;
+      return recordOf(node, level)?.split(" ").includes(name) ?? false;
+    };
     return node.definition.nodes.map(({ name }) => name).filter((name) => !isCurrent(name));
   }
 
-  /** On the DC: writes the record once all nodes are upgraded, and keeps it up to date from then on. */
+  seatSupport(node: NodeFacts): SeatSupport {
+    const older = this.olderNodes(node, LEVEL.seats);
+    if (older.length === 0) return "all";
+    return older.some((name) => this.#levels.has(name)) ? "lacking" : "unknown";
+  }
+
+  /** On the DC: writes each record once all nodes are upgraded, and keeps it up to date from then on. */
   record(node: ThisNode): void {
     const { nodes } = node.definition;
-    if (!isDc(node) || this.#isWriting || nodes.length < 2) return;
-    const older = this.olderNodes(node);
-    const recorded = recordOf(node);
-    if (node.cib.definition === undefined || (recorded === undefined && older.length > 0)) return;
-    const value = nodes.flatMap(({ name }) => (older.includes(name) ? [] : name)).join(" ");
-    if (value === recorded) return;
-    this.#isWriting = true;
-    node.events.propose({ kind: "set-attribute", name: RECORD, value }, () => {
-      this.#isWriting = false;
-    });
+    if (!isDc(node) || nodes.length < 2 || node.cib.definition === undefined) return;
+    for (const level of Object.values(LEVEL)) {
+      const older = this.olderNodes(node, level);
+      const recorded = recordOf(node, level);
+      if (this.#writing.has(level) || (recorded === undefined && older.length > 0)) continue;
+      const value = nodes.flatMap(({ name }) => (older.includes(name) ? [] : name)).join(" ");
+      if (value === recorded) continue;
+      this.#writing.add(level);
+      node.events.propose({ kind: "set-attribute", name: recordName(level), value }, () =>
+        this.#writing.delete(level),
+      );
+    }
   }
 }
 
-function recordOf({ cib }: NodeFacts): string | undefined {
-  return cib.attributes?.find(({ node, name }) => node === undefined && name === RECORD)?.value;
+function recordOf({ cib }: NodeFacts, level: number): string | undefined {
+  const wanted = recordName(level);
+  return cib.attributes?.find(({ node, name }) => node === undefined && name === wanted)?.value;
 }

@@ -3,6 +3,7 @@ import type { Instant, Millis } from "../../core/units.ts";
 import { Membership } from "../../membership/membership.ts";
 import { SplitArbitration } from "../../membership/split-arbitration.ts";
 import type { View } from "../../membership/view.ts";
+import { OwnReport } from "../admission/own-report.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import { Listening } from "../definition/listening.ts";
@@ -50,6 +51,7 @@ export class Peers {
   readonly reunions = new ShortReunions();
   readonly lostQuorum = new LostQuorum();
   readonly cutOff = new CutOff();
+  readonly ownReport = new OwnReport();
   readonly trust: Trust;
 
   constructor({ self, incarnation, definition, stored, now, ...options }: NodeOptions) {
@@ -59,6 +61,7 @@ export class Peers {
       ...{ self, incarnation, nodes, quorum },
       formDelayMs: FORM_DELAY_MS,
       graceMs: 5 * advertIntervalMs,
+      ownShare: () => this.advert.serves,
     });
     this.lastContacts = new LastContacts(now);
     this.listening = new Listening(advertIntervalMs, options.awaitedUntil);

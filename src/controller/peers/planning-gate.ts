@@ -1,6 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
-import type { Membership } from "../../membership/membership.ts";
-import type { Definition, NoQuorumPolicy } from "../../model/definition/definition.ts";
+import type { NoQuorumPolicy } from "../../model/definition/definition.ts";
+import { startsNothing } from "../admission/acting-limits.ts";
 import { isActing, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { peersWithNewerDefinition } from "../definition/definition-gossip.ts";
@@ -8,11 +8,9 @@ import { awaitsRecords } from "../fencing/departures.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
 import { withProperty } from "../settings/cluster-properties.ts";
 import { untilFenced } from "../settings/fencing-priority.ts";
-import { underArbitration } from "../settings/quorum-policy.ts";
+import { isBarred, underArbitration } from "../settings/quorum-policy.ts";
 import { acceptsTwoOwners, hasRegister } from "../settings/voting-rules.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import type { CutOff } from "./cut-off.ts";
-import type { LinkTable } from "./link-table.ts";
 import type { Peers } from "./peers.ts";
 import { nodesStillReleasing } from "./release-time.ts";
 import { awaitsRestart } from "./restart-grace.ts";
@@ -28,27 +26,35 @@ export function policyNow(
   const { view } = node;
   const { definition } = node;
   const inForce = untilFenced(definition, view, activeDefinition.policy(node.cib, wall));
-  return unlessAlone(node, peers, activeDefinition, underArbitration(definition, view, inForce));
+  const arbitrated = underArbitration(definition, view, inForce);
+  const policy = noQuorumPolicyOf(node, peers, activeDefinition);
+  const isUnchanged = policy === definition.choices.noQuorumPolicy && !view?.isWaiting;
+  if (isUnchanged) return arbitrated;
+  return { ...arbitrated, policy: withProperty(arbitrated.policy, "no-quorum-policy", policy) };
 }
 
 /**
- * The effective no-quorum-policy. `ignore` becomes `stop` if a newer definition may omit this node.
- * It becomes `freeze` if the node cannot send, since its peers may be alive, or has lost its state,
- * since it does not know which resources an operator stopped, or waits for a peer that may have taken over.
+ * The effective no-quorum-policy. A node that knows that the others continue without it stops its resources.
+ * `ignore` also becomes `stop` if a newer definition may omit this node. It becomes `freeze` if the node cannot
+ * send, since its peers may be alive, or has lost its state, since it does not know which resources an operator
+ * stopped, or waits for a peer that may have taken over, or has not been admitted (`acting-limits.ts`).
  */
 export function noQuorumPolicyOf(
   node: NodeFacts,
-  membership: Membership,
-  links: LinkTable,
-  cutOff: CutOff,
+  { membership, links, cutOff, ownReport }: Peers,
   activeDefinition: ActiveDefinition,
 ): NoQuorumPolicy {
   const { noQuorumPolicy } = node.definition.choices;
+  if (node.view?.isWaiting) return "stop";
   if (cutOff.until !== undefined && keepsResources(noQuorumPolicy) && !isQuorate(node))
     return "stop";
   if (noQuorumPolicy !== "ignore" || isQuorate(node)) return noQuorumPolicy;
   if (peersWithNewerDefinition(node, membership, activeDefinition).length > 0) return "stop";
-  return links.isMute || activeDefinition.isStateLost || mayBeReplaced(node) ? "freeze" : "ignore";
+  const isUnsure = links.isMute || activeDefinition.isStateLost || mayBeReplaced(node);
+  if (isUnsure) return "freeze";
+  return startsNothing(node, ownReport) && !isBarred(node.definition, node.view)
+    ? "freeze"
+    : "ignore";
 }
 
 function mayBeReplaced({ view, definition }: NodeFacts): boolean {
@@ -60,23 +66,6 @@ function mayBeReplaced({ view, definition }: NodeFacts): boolean {
 
 function keepsResources(policy: NoQuorumPolicy): boolean {
   return policy === "ignore" || policy === "freeze";
-}
-
-function unlessAlone<Policy extends { readonly policy: Definition["policy"] }>(
-  node: NodeFacts,
-  peers: Peers,
-  activeDefinition: ActiveDefinition,
-  inForce: Policy,
-): Policy {
-  const policy = noQuorumPolicyOf(
-    node,
-    peers.membership,
-    peers.links,
-    peers.cutOff,
-    activeDefinition,
-  );
-  if (policy === node.definition.choices.noQuorumPolicy) return inForce;
-  return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", policy) };
 }
 
 /** Whether planning is suspended. */

@@ -2,6 +2,7 @@ import { isPromotable } from "../../cib/override-target.ts";
 import type { Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
+import type { Share } from "../../model/cluster/peer.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
@@ -33,12 +34,6 @@ export interface Turn {
   readonly isTie: boolean;
 }
 
-/** The exclusive resources of a node or side. */
-export interface Share {
-  readonly priority: number;
-  readonly count: number;
-}
-
 export function compareShares(a: Share, b: Share): number {
   return a.priority - b.priority || a.count - b.count;
 }
@@ -59,6 +54,11 @@ export function localTurn(
   const isTie = order === 0;
   if (order > 0 || (isTie && isFirst)) return { position: 0, isTie };
   return { position: isFirst ? 1 : 2, isTie };
+}
+
+/** The share of the resources that are active on this node. */
+export function ownShare(definition: Definition, active: readonly LeftActive[]): Share {
+  return sharesOf(definition, active).here;
 }
 
 /** The share that a plan gives to a node, apart from the primitives in `ignored`. */
@@ -108,17 +108,23 @@ export function untilFenced<Policy extends { readonly policy: Definition["policy
   return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "freeze") };
 }
 
+const EXCLUSIVE = new WeakMap<Definition, { id: string; role: string; priority: number }[]>();
+
 /** Each primitive with the role in which it is exclusive, and its own or inherited priority. */
-function exclusivePrimitives({
-  policy,
-}: Definition): { id: string; role: string; priority: number }[] {
-  return policy.resources.filter(isExclusive).flatMap((resource) =>
+function exclusivePrimitives(
+  definition: Definition,
+): { id: string; role: string; priority: number }[] {
+  const known = EXCLUSIVE.get(definition);
+  if (known !== undefined) return known;
+  const all = definition.policy.resources.filter(isExclusive).flatMap((resource) =>
     primitivesIn(resource).map((primitive) => ({
       id: primitive.id,
       role: resource.kind === "clone" ? "Promoted" : "Started",
       priority: metaNumber(primitive, "priority") ?? metaNumber(resource, "priority") ?? 0,
     })),
   );
+  EXCLUSIVE.set(definition, all);
+  return all;
 }
 
 /** Whether at most one node runs it, or has it promoted. */

@@ -16,14 +16,16 @@ export function underArbitration<Policy extends { readonly policy: Definition["p
   view: Pick<View, "quorum"> | undefined,
   inForce: Policy,
 ): Policy {
-  if (definition.choices.noQuorumPolicy !== "ignore") return inForce;
+  if (definition.choices.noQuorumPolicy !== "ignore" || !isBarred(definition, view)) return inForce;
+  return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "stop") };
+}
+
+/** Whether the tie-breaker has refused this side, or may have chosen the other. */
+export function isBarred(definition: Definition, view: Pick<View, "quorum"> | undefined): boolean {
   const reason = view?.quorum.reason;
   const { arbiter, disk } = definition.quorum;
   const isExclusive = arbiter !== undefined || disk !== undefined;
-  const isBarred =
-    reason === "tie-break-refused" || (isExclusive && reason === "tie-break-unknown");
-  if (!isBarred) return inForce;
-  return { ...inForce, policy: withProperty(inForce.policy, "no-quorum-policy", "stop") };
+  return reason === "tie-break-refused" || (isExclusive && reason === "tie-break-unknown");
 }
 
 /** Whether the members hold more than half of all votes, without help from any quorum option. */

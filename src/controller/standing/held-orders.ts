@@ -197,7 +197,7 @@ export function reportDueStarts(
 /** Whether this node's membership permits it to execute standing orders. The orders themselves are not checked. */
 export function mayActAlone(
   node: NodeFacts,
-  { membership, links, cutOff }: Peers,
+  peers: Peers,
   leave: LeaveSequence,
   activeDefinition: ActiveDefinition,
 ): boolean {
@@ -212,7 +212,7 @@ export function mayActAlone(
   if (view.quorum.quorate) return isPlainMajority(node, view.members);
   return (
     continuesAlone(node, view.members) &&
-    noQuorumPolicyOf(node, membership, links, cutOff, activeDefinition) === "ignore"
+    noQuorumPolicyOf(node, peers, activeDefinition) === "ignore"
   );
 }
 

@@ -1,4 +1,4 @@
-import { equalsIgnoringHints } from "../../model/cluster/peer.ts";
+import { equalsIgnoringHints, servesSame } from "../../model/cluster/peer.ts";
 import type { Advert } from "../../wire/message.ts";
 import { PeerDetector } from "../detector/peer-detector.ts";
 import type { MessagingContext } from "./messaging-context.ts";
@@ -75,7 +75,9 @@ export class PeerLifecycle {
     }
     const hears = hearsOf(advert);
     if (hears.includes(self) && !peer.hears.has(self)) this.#channels.resume(peer);
-    if (isSameSet(peer.hears, hears) && equalsIgnoringHints(peer.advert!, advert.body)) {
+    const before = peer.advert!;
+    const isSame = equalsIgnoringHints(before, advert.body) && servesSame(before, advert.body);
+    if (isSame && isSameSet(peer.hears, hears)) {
       peer.advert = advert.body;
       return;
     }

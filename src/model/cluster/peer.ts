@@ -22,10 +22,32 @@ export interface AdvertBody {
   readonly supportsGrace?: true;
   /** The sender's `PROTOCOL_LEVEL`; absent before 0.4. */
   readonly level?: number;
+  /** The seats of the sender's quorate view, as a hexadecimal bit mask (`membership/seats.ts`). */
+  readonly seats?: string | undefined;
+  /** What the sender serves; absent if nothing. A change travels with the next regular frame. */
+  readonly serves?: Share | undefined;
+  /** Absent without fencing, and while the sender has been a member ever since it joined. */
+  readonly report?: OutsideReport | undefined;
+}
+
+/** The exclusive resources of a node or side: the sum of their priorities, and their number. */
+export interface Share {
+  readonly priority: number;
+  readonly count: number;
+}
+
+export const NO_SHARE: Share = { priority: 0, count: 0 };
+
+/** What a node that is not a member says about its resources that require fencing. */
+export interface OutsideReport {
+  /** `probing` includes stopping them. `idle` promises to start none until a DC has admitted the node. */
+  readonly state: "probing" | "idle" | "active";
+  /** The number of times that this incarnation has become idle. */
+  readonly serial: number;
 }
 
 /** Rises with each release whose rules apply only once all nodes follow them. */
-export const PROTOCOL_LEVEL = 4;
+export const PROTOCOL_LEVEL = 5;
 
 /**
  * Compares two advertisements. Hints change twice per operation, so they travel with the next
@@ -38,8 +60,15 @@ export function equalsIgnoringHints(a: AdvertBody, b: AdvertBody): boolean {
     a.dc === b.dc &&
     a.term === b.term &&
     a.quorate === b.quorate &&
-    a.definitionVersion === b.definitionVersion
+    a.definitionVersion === b.definitionVersion &&
+    a.seats === b.seats &&
+    a.report?.state === b.report?.state &&
+    a.report?.serial === b.report?.serial
   );
+}
+
+export function servesSame({ serves: a }: AdvertBody, { serves: b }: AdvertBody): boolean {
+  return a?.priority === b?.priority && a?.count === b?.count;
 }
 
 /** Whether the view id lists excluded nodes (`membership/view-id.ts`). */

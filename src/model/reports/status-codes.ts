@@ -34,6 +34,8 @@ export type NodeReason =
   | { readonly code: "UNSEEN"; readonly contact?: Contact }
   /** It restarted after leaving or being fenced, and has not joined yet. */
   | { readonly code: "NOT_JOINED"; readonly contact: Contact }
+  /** It runs, but has not been admitted. Once it is idle, it holds up nothing and is not fenced. */
+  | { readonly code: "WAITING"; readonly contact: Contact; readonly isIdle: boolean }
   /** Its status has not arrived at the DC. */
   | { readonly code: "NO_STATUS" }
   /** An operator set the state. */
@@ -160,6 +162,8 @@ export type TransitionWait =
   | { readonly code: "GRACE_PERIOD"; readonly nodes: readonly string[]; readonly leftMs: Millis }
   /** This side lacks these nodes for a quorum, and keeps its resources for now. */
   | { readonly code: "OWN_GRACE"; readonly nodes: readonly string[]; readonly leftMs: Millis }
+  /** Nodes outside the view that are probing and stopping their resources. */
+  | { readonly code: "PROBING"; readonly nodes: readonly string[] }
   /** Members whose status has not arrived. */
   | { readonly code: "NO_STATUS"; readonly nodes: readonly string[] };
 

@@ -44,6 +44,12 @@ const NODE: Words<NodeReason> = {
   UNSEEN: ({ contact }) => contactWords(contact) ?? "not seen since this DC took over",
   NOT_JOINED: ({ contact }) =>
     `has not joined since it was started again: ${contactWords(contact) ?? "see its log"}`,
+  WAITING: ({ contact, isIdle }) => {
+    const report = isIdle
+      ? "it runs nothing that requires fencing"
+      : "it is probing and stopping its resources";
+    return `waits to join: ${contactWords(contact) ?? "see its log"}; ${report}`;
+  },
   COUNTED_OFF: () => "recorded as off; it joins once it runs nothing that requires fencing",
   NO_STATUS: () => "its status has not arrived yet",
   OVERRIDE: ({ author, reason, expires }) => {
@@ -143,6 +149,7 @@ const TRANSITION: Words<TransitionWait> = {
     `the grace period of ${nodes.join(", ")}, which ends in ${Math.ceil(leftMs / 1000)} s`,
   OWN_GRACE: ({ leftMs }) =>
     `the grace period of this side; no-quorum-policy applies in ${Math.ceil(leftMs / 1000)} s`,
+  PROBING: ({ nodes }) => `${nodes.join(", ")} to report that no resources run there`,
   NO_STATUS: ({ nodes }) => `the status of ${nodes.join(", ")}`,
 };
 

@@ -1,0 +1,46 @@
+import type { Instant } from "../../core/units.ts";
+import type { SeatSupport } from "../../membership/seats.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import type { Peers } from "../peers/peers.ts";
+import type { Planning } from "../planning/node-planning.ts";
+import { AdmissionRecords } from "./admission-records.ts";
+import { ProbeMarks } from "./own-report.ts";
+import { Sightings } from "./sightings.ts";
+
+/**
+ * Lets the cluster continue without fencing a node that runs but cannot be admitted (`membership/seats.ts`).
+ *
+ *     the node outside       probes, stops what requires fencing, and advertises that it is idle   `own-report.ts`
+ *     a member that hears it relays the advertisement in its own status                            `sightings.ts`
+ *     the DC                 plans as if the node were off, until it has admitted it               `waiting-nodes.ts`
+ *
+ * This is safe because of two rules. An idle node starts nothing that requires fencing until a DC has collected
+ * its status (`acting-limits.ts`). That DC commits the admission before it plans, which voids every earlier
+ * report, however late it is relayed (`admission-records.ts`).
+ */
+export class Admission {
+  readonly #marks = new ProbeMarks();
+  readonly #sightings = new Sightings();
+  readonly #records = new AdmissionRecords();
+  #support: SeatSupport = "unknown";
+
+  nextDeadline(): Instant | undefined {
+    return this.#sightings.nextDeadline();
+  }
+
+  /** To be called after every step. */
+  reconcile(node: ThisNode, peers: Peers, { coordinator, executor }: Planning): void {
+    const support = peers.releases.seatSupport(node);
+    if (support !== this.#support) node.events.add("membership", { kind: "seats", support });
+    this.#support = support;
+    const nodes = [...peers.restarts.awaited.keys()];
+    const { reserved } = peers.membership;
+    if (nodes.length !== reserved.size || nodes.some((name) => !reserved.has(name)))
+      node.events.add("membership", { kind: "reserved", nodes });
+    const isUsed = node.definition.choices.fencingEnabled && support === "all";
+    this.#marks.reconcile(node, coordinator);
+    peers.ownReport.reconcile(node, executor);
+    this.#sightings.reconcile(node, peers, coordinator.status, isUsed);
+    if (isUsed) this.#records.reconcile(node, coordinator.status);
+  }
+}

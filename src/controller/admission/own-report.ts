@@ -1,0 +1,112 @@
+import { note } from "../../core/note.ts";
+import type { OutsideReport } from "../../model/cluster/peer.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
+import { isQuorate } from "../contracts/node-facts.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { requiresFencing } from "../fencing/stale-copies.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
+import type { OrderExecutor } from "../state/order-executor.ts";
+
+/** A transient attribute: no DC has collected this node's status since its daemon started or it became idle. */
+export const UNADMITTED = "#fencing-unadmitted";
+/** A transient attribute: the serial of this node's last report. */
+export const REPORT_SERIAL = "#fencing-report";
+/** A transient attribute that the acting coordinator sets: `idle` or `active`, once its work on the node is done. */
+const PROBED = "#fencing-probed";
+
+/**
+ * What this node advertises about its resources that require fencing, while it is not a member of a quorate view.
+ * A former member reports only when it knows that the others continue without it.
+ */
+export class OwnReport {
+  /** The view has had quorum since this daemon started. */
+  hasHadQuorum = false;
+  #isAdmitted = false;
+  #report: OutsideReport = { state: "probing", serial: 0 };
+  #isPublished = false;
+
+  get isAdmitted(): boolean {
+    return this.#isAdmitted;
+  }
+
+  advertised({ definition }: ThisNode): OutsideReport | undefined {
+    const hasNews = !this.#isAdmitted || this.#report.serial > 0;
+    return definition.choices.fencingEnabled && hasNews ? this.#report : undefined;
+  }
+
+  /** The probes and stops are over, and something that requires fencing may still run. */
+  get isStuck(): boolean {
+    return !this.#isAdmitted && this.#report.state === "active";
+  }
+
+  /** Must be called before the DC gets the status, and so before it can give an order. */
+  collectedByDc(node: ThisNode): void {
+    if (this.#isPublished) {
+      const changes = [UNADMITTED, PROBED].map((name) => ({ name, value: undefined }));
+      node.events.add("lrm", { kind: "set-attributes", changes });
+    }
+    this.#isPublished = false;
+    this.#isAdmitted = true;
+    this.#report = { ...this.#report, state: "active" };
+  }
+
+  reconcile(node: ThisNode, executor: OrderExecutor): void {
+    this.hasHadQuorum ||= isQuorate(node);
+    if (!node.definition.choices.fencingEnabled) return;
+    if (this.#isAdmitted && node.view?.isWaiting && !executor.servesDc) this.#isAdmitted = false;
+    if (this.#isAdmitted) return;
+    if (!this.#isPublished) publish(node, UNADMITTED, "true");
+    this.#isPublished = true;
+    const mark = executor.attributes()[PROBED];
+    if (mark === undefined) return;
+    const runs = executor.activeResources().some((each) => requiresFencing(node.definition, each));
+    const { state, serial } = this.#report;
+    if (mark !== "idle" || runs) {
+      if (state !== "active") this.#report = { state: "active", serial };
+    } else if (state !== "idle" && executor.load() === 0 && !executor.servesDc) {
+      this.#report = { state: "idle", serial: serial + 1 };
+      publish(node, REPORT_SERIAL, String(serial + 1));
+      const message =
+        "nothing that requires fencing runs here, and none of it starts until this node has joined";
+      node.out.push(note("info", "reported-idle", message));
+    }
+  }
+}
+
+function publish(node: ThisNode, name: string, value: string): void {
+  node.events.add("lrm", { kind: "set-attribute", name, value });
+}
+
+/** On an acting coordinator: tells each unadmitted member the outcome of its probes and stops. Only a plan shows it. */
+export class ProbeMarks {
+  #plan: Plan | undefined;
+
+  reconcile(node: ThisNode, coordinator: Coordinator): void {
+    const { plan, status, by, runner, inherited } = coordinator;
+    if (plan === this.#plan) return;
+    this.#plan = plan;
+    if (plan === undefined || !by?.acting || status.missing().length > 0) return;
+    const actions = [...plan.actions, ...runner.inFlight().map(({ action }) => action)];
+    const busy = new Set(
+      [...actions.filter(isWork), ...inherited.running].map((each) => each.node),
+    );
+    const exclusive = plan.placements.filter(({ resource }) =>
+      requiresFencing(node.definition, resource),
+    );
+    for (const name of status.memberNames()) {
+      const attributes = status.get(name)?.attributes ?? {};
+      if (attributes[UNADMITTED] === undefined || busy.has(name)) continue;
+      const value = exclusive.some(({ current }) => current.nodes.includes(name))
+        ? "active"
+        : "idle";
+      if (attributes[PROBED] === value) continue;
+      const order = { kind: "set-attribute", term: by.term, name: PROBED, value } as const;
+      node.send(name, { t: "order", by, order });
+    }
+  }
+}
+
+function isWork({ kind, operation, intervalMs }: PlanAction): boolean {
+  const isProbe = operation === "monitor" && !intervalMs;
+  return kind === "resource" && (isProbe || operation === "stop" || operation === "demote");
+}

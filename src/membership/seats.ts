@@ -1,0 +1,155 @@
+import { earliest } from "../core/timers.ts";
+import type { Instant, Millis } from "../core/units.ts";
+import { NO_SHARE, type Share } from "../model/cluster/peer.ts";
+import type { HeardPeer } from "./link-matrix.ts";
+
+/** Whether the other nodes follow the rules for seats: all do, one does not, or some have never been heard. */
+export type SeatSupport = "all" | "lacking" | "unknown";
+
+/** Nodes that start together have met within this time, however short the advertisement interval is. */
+const SETTLE_MIN_MS: Millis = 500;
+
+/** An ordinary join takes less than this time, however long the advertisement interval is. */
+const JOIN_MAX_MS: Millis = 1_000;
+
+/**
+ * Keeps newcomers from displacing the members of a quorate view.
+ *
+ * 1. A node becomes a *holder* when its view has had quorum for a moment, or when a holder admits it. It
+ *    advertises the *seats*: its members, and those whose daemons are restarting. It remains a holder for as
+ *    long as the seats have quorum.
+ * 2. A holder admits a node without a seat only if that node has two-way contact with every seat.
+ * 3. Any other node accepts a holder only if that holder has given it a seat. So it cannot form a second quorum
+ *    with a part of the view. A node that hears holders and has no seat is *waiting*.
+ * 4. Without holders, all nodes that hear each other form a view.
+ */
+export class Seats {
+  support: SeatSupport = "unknown";
+  /** The members whose daemons are restarting. */
+  reserved: ReadonlySet<string> = new Set();
+  readonly #self: string;
+  readonly #settleMs: Millis;
+  /** The nodes of the definition, sorted. A seat is advertised as the bit at its node's index. */
+  #names: readonly string[] = [];
+  readonly #decoded = new Map<string, ReadonlySet<string>>();
+  /** What each node last said that it serves. The hub may have lost contact with the node that serves. */
+  readonly #shares = new Map<string, Share>();
+  #held: ReadonlySet<string> | undefined;
+  #holdsAt: Instant | undefined;
+  #waitsAt: Instant | undefined;
+  #isWaiting = false;
+
+  constructor(self: string, graceMs: Millis) {
+    this.#self = self;
+    this.#settleMs = Math.max(SETTLE_MIN_MS, graceMs);
+  }
+
+  define(names: readonly string[]): void {
+    this.#names = [...names].sort();
+    this.#decoded.clear();
+  }
+
+  get isHolder(): boolean {
+    return this.#held !== undefined;
+  }
+
+  get isWaiting(): boolean {
+    return this.#isWaiting;
+  }
+
+  nextDeadline(): Instant | undefined {
+    return earliest([this.#holdsAt, this.#isWaiting ? undefined : this.#waitsAt]);
+  }
+
+  /** A new incarnation was heard. It is probably starting together with this node. */
+  noteArrival(): void {
+    this.#holdsAt = undefined;
+  }
+
+  noteShare(name: string, share: Share | undefined): void {
+    this.#shares.set(name, share ?? NO_SHARE);
+  }
+
+  /** The seats that a peer advertises; undefined unless it is a holder. */
+  of({ advert: { seats } }: HeardPeer): ReadonlySet<string> | undefined {
+    if (seats === undefined || this.support === "lacking") return undefined;
+    let names = this.#decoded.get(seats);
+    if (names === undefined) {
+      const mask = BigInt(`0x${seats}`);
+      names = new Set(this.#names.filter((_, index) => (mask >> BigInt(index)) & 1n));
+      if (this.#decoded.size > this.#names.length) this.#decoded.clear();
+      this.#decoded.set(seats, names);
+    }
+    return names;
+  }
+
+  /** The seats for this node's advertisement. */
+  advertised(): string | undefined {
+    const held = this.#held;
+    if (held === undefined) return undefined;
+    const bits = this.#names.map((name) => (held.has(name) ? "1" : "0"));
+    return BigInt(`0b0${bits.reverse().join("")}`).toString(16);
+  }
+
+  /** Rules 2 to 4: the peers that may be members. `isMember` says which of them already are. */
+  admit(peers: readonly HeardPeer[], isMember: (peer: HeardPeer) => boolean): readonly HeardPeer[] {
+    if (this.#held !== undefined) {
+      return this.#withNewcomers(peers, (peer) => isMember(peer) || this.reserved.has(peer.name));
+    }
+    const willing = peers.filter((peer) => this.of(peer)?.has(this.#self) ?? true);
+    const offered = [...new Set(willing.flatMap((peer) => this.of(peer) ?? []))];
+    if (offered.length === 0) return willing;
+    return this.#withNewcomers(willing, ({ name }) => offered.some((seats) => seats.has(name)));
+  }
+
+  #withNewcomers(
+    peers: readonly HeardPeer[],
+    hasSeat: (peer: HeardPeer) => boolean,
+  ): readonly HeardPeer[] {
+    const admitted = peers.filter(hasSeat);
+    if (admitted.length === peers.length) return peers;
+    // A newcomer's contact with a restarting member cannot be known.
+    if ([...this.reserved].some((name) => !admitted.some((peer) => peer.name === name)))
+      return admitted;
+    for (const peer of peers.filter((each) => !hasSeat(each))) {
+      const reaches = (member: HeardPeer): boolean =>
+        member.hears.has(peer.name) && peer.hears.has(member.name);
+      if (admitted.every(reaches)) admitted.push(peer);
+    }
+    return peers.filter((peer) => admitted.includes(peer));
+  }
+
+  /** Rules 1 and 3. To be called with each view, and when the deadline has come. */
+  update(
+    now: Instant,
+    members: readonly HeardPeer[],
+    heard: Iterable<HeardPeer>,
+    hasQuorum: (names: ReadonlySet<string>) => boolean,
+  ): void {
+    const seats = new Set([this.#self, ...members.map(({ name }) => name), ...this.reserved]);
+    const isQuorate = hasQuorum(seats);
+    const isSeated = this.isHolder || members.some((peer) => this.of(peer) !== undefined);
+    const isSettling = isQuorate && !isSeated && this.support === "all";
+    this.#holdsAt = isSettling ? (this.#holdsAt ?? now + this.#settleMs) : undefined;
+    const isDue = this.#holdsAt !== undefined && now >= this.#holdsAt;
+    if (isDue) this.#holdsAt = undefined;
+    const holds = isQuorate && (isSeated || isDue) && this.support !== "lacking";
+    this.#held = holds ? seats : undefined;
+    const offers = isQuorate ? [] : [...heard].flatMap((peer) => this.of(peer) ?? []);
+    const isLeftOut = offers.length > 0 && !offers.some((names) => names.has(this.#self));
+    const joinMs = Math.min(JOIN_MAX_MS, this.#settleMs);
+    this.#waitsAt = isLeftOut ? (this.#waitsAt ?? now + joinMs) : undefined;
+    this.#isWaiting = this.#waitsAt !== undefined && now >= this.#waitsAt;
+  }
+
+  /** Each node's claim to stay when the hub must exclude some. A newcomer's resources do not count. */
+  claims(heard: Iterable<HeardPeer>): (name: string) => { hasSeat: boolean; share: Share } {
+    const all = [...new Set([...heard].flatMap((peer) => this.of(peer) ?? []))];
+    if (this.#held !== undefined) all.push(this.#held);
+    return (name) => {
+      const hasSeat = all.some((seats) => seats.has(name));
+      const counts = this.support !== "lacking" && (hasSeat || all.length === 0);
+      return { hasSeat, share: (counts && this.#shares.get(name)) || NO_SHARE };
+    };
+  }
+}

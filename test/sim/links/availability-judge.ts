@@ -1,0 +1,146 @@
+import type { Millis } from "../../../src/core/units.ts";
+import type { Checker } from "../checkers/checker.ts";
+import type { SimulatedHost } from "../simulated-host.ts";
+import { type LinkCluster, ownersOf, SERVICE } from "./link-cluster.ts";
+
+/** The promise of `guarantees.md` with default settings: the time within which service resumes. */
+const RESUMES_MS = { device: 20_000, watchdog: 30_000, none: 20_000 };
+
+/** The additional wait before a node that has not been seen since the start is fenced. */
+const STARTUP_MS: Millis = 20_000;
+
+/** A machine that a watchdog has reset boots for 20 s. Any loop shows within a boot and a grace period. */
+const QUIET_MS = { device: 12_000, watchdog: 30_000, none: 8_000 };
+
+interface Happening {
+  readonly at: number;
+  readonly what: "loses power" | "starts the service" | "stops the service";
+  readonly node: string;
+}
+
+/** What the judge must know about the event with which a phase begins. */
+export interface Phase {
+  /** The nodes whose daemons the test starts. */
+  readonly boots?: readonly string[];
+  /** The node whose power the test cuts. That is a further fault, which may cost the quorum. */
+  readonly resets?: string;
+}
+
+/**
+ * Judges availability while a fault lasts, from what the machines do and from the real state of the links.
+ *
+ * 1. If nodes that all reach each other have quorum, one of them serves within the bound.
+ * 2. If the node that serves is among such nodes, the service is not interrupted. It may return to its preferred
+ *    node, once.
+ * 3. After the bound, the service stays where it is, and no node loses power.
+ * 4. No node loses power twice.
+ */
+export class AvailabilityJudge implements Checker {
+  readonly name = "availability";
+  /** The longest time from the beginning of a phase until the service had resumed. */
+  slowestMs: Millis = 0;
+  /** Whether rule 1 applied in some phase. */
+  wasPromised = false;
+  #log: Happening[] = [];
+  #losses: string[] = [];
+
+  onPowerOff(host: SimulatedHost): undefined {
+    this.#log.push({ at: host.trueTime(), what: "loses power", node: host.name });
+  }
+
+  onActive(host: SimulatedHost, thing: string, isActive: boolean): undefined {
+    if (thing !== SERVICE && !thing.startsWith("ip ")) return;
+    const what = isActive ? "starts the service" : "stops the service";
+    this.#log.push({ at: host.trueTime(), what, node: host.name });
+  }
+
+  /** Runs the cluster from an event until all must be calm. Returns what is wrong. */
+  phase(site: LinkCluster, phase: Phase, event: () => void): string[] {
+    const { cluster, settings } = site;
+    const running = cluster.hosts
+      .filter(({ daemon }) => daemon !== undefined)
+      .map(({ name }) => name);
+    const members = cluster.hosts
+      .filter((host) => cluster.observe(host)?.quorate)
+      .map(({ name }) => name);
+    const [owner] = ownersOf(cluster).filter(({ name }) => members.includes(name));
+    event();
+    if (phase.resets !== undefined) this.#losses = [];
+    this.#log = [];
+    const begin = cluster.queue.now;
+    const boundMs = RESUMES_MS[settings.fencing] + (running.length === 0 ? STARTUP_MS : 0);
+    cluster.runFor(boundMs + QUIET_MS[settings.fencing]);
+    const problems = this.#powerProblems();
+    const present = [...running, ...(phase.boots ?? [])];
+    if (!isPromised(site, present, phase, owner?.name)) return problems;
+    this.wasPromised = true;
+    const serving = ownersOf(cluster).filter((host) => cluster.observe(host)?.quorate);
+    if (serving.length !== 1) return [...problems, `${serving.length} nodes with quorum serve`];
+    const { name } = serving[0]!;
+    // Without fencing, a side that has no quorum may keep a copy, and even take one over.
+    const concerns = ({ node }: Happening) => settings.fencing !== "none" || node === name;
+    for (const { at, what, node } of this.#log.filter(concerns)) {
+      if (what === "starts the service") this.slowestMs = Math.max(this.slowestMs, at - begin);
+      if (at > begin + boundMs) problems.push(`${node} ${what} after ${Math.round(at - begin)} ms`);
+    }
+    const stayers = members.filter((each) => each !== phase.resets);
+    if (
+      owner !== undefined &&
+      quorateSides(site, stayers).some((side) => side.includes(owner.name))
+    )
+      problems.push(...this.#interruptions(owner.name, name, site, phase));
+    return problems;
+  }
+
+  #powerProblems(): string[] {
+    const lost = this.#log.filter(({ what }) => what === "loses power").map(({ node }) => node);
+    const all = [...this.#losses, ...lost];
+    this.#losses = all;
+    return [...new Set(lost)].flatMap((node) => {
+      const times = all.filter((each) => each === node).length;
+      return times > 1 ? `${node} loses power ${times} times` : [];
+    });
+  }
+
+  #interruptions(before: string, after: string, site: LinkCluster, phase: Phase): string[] {
+    const isFailback =
+      after === site.preferred && [...(phase.boots ?? []), phase.resets].includes(after);
+    const harm = this.#log.filter(({ node }) => node === before);
+    if (isFailback && harm.length === 1 && harm[0]!.what === "stops the service") return [];
+    return harm.map(({ what }) => `${before} ${what}, although its side has quorum`);
+  }
+}
+
+/** Whether the premises of rule 1 hold. */
+function isPromised(
+  site: LinkCluster,
+  present: readonly string[],
+  phase: Phase,
+  owner: string | undefined,
+): boolean {
+  if (site.names.length > 2) return quorateSides(site, present).length > 0;
+  // One of two nodes continues through fencing or the arbiter, but waits for its peer after a boot.
+  const hasBooted =
+    phase.boots?.length === 2 || (phase.resets !== undefined && phase.resets === owner);
+  return canContinueAlone(site) && owner !== undefined && !hasBooted;
+}
+
+function canContinueAlone({ settings }: LinkCluster): boolean {
+  return settings.hasArbiter || settings.fencing === "device";
+}
+
+/** The sets of nodes that all reach each other, have a majority, and include a data node. */
+function quorateSides(site: LinkCluster, present: readonly string[]): string[][] {
+  const { cluster, names, witness } = site;
+  // A sole voter is a majority.
+  if (names.length === 2) return present.length === 1 ? [[...present]] : [];
+  const reach = (a: string, b: string) => !cluster.network.isCut(a, 0, b);
+  return Array.from({ length: 2 ** present.length }, (_, mask) =>
+    present.filter((_name, index) => (mask >> index) & 1),
+  ).filter(
+    (side) =>
+      2 * side.length > names.length &&
+      side.some((name) => name !== witness) &&
+      side.every((a) => side.every((b) => reach(a, b))),
+  );
+}

@@ -1,0 +1,89 @@
+import { SeededRandom } from "../../../src/core/random.ts";
+import { type LinkPattern, linkPatterns } from "./link-patterns.ts";
+
+/** The factors that are combined in pairs with each other and with the pattern. */
+export const FACTORS = {
+  policy: ["stop", "freeze", "ignore", "demote", "suicide"],
+  /**
+   * What happens while the links are broken: nothing; a node that was shut down boots; all boot after an orderly
+   * shutdown; a node loses power and boots; a daemon restarts and leaves its resources running.
+   */
+  event: ["none", "boot", "boot-all", "reset", "restart"],
+  fencing: ["device", "watchdog", "none"],
+  /** Two nodes get an arbiter instead. */
+  witness: ["none", "dc", "other"],
+  /** With replicas, every data node runs something that requires fencing. */
+  service: ["single", "replicated", "address"],
+} as const;
+
+type Levels = { readonly [Name in keyof typeof FACTORS]: (typeof FACTORS)[Name][number] };
+
+export interface LinkCase extends LinkPattern, Levels {
+  /** Its place in `linkCases`. It also seeds the simulation. */
+  readonly id: number;
+  /** The number of the node that boots, is reset or restarts its daemon. */
+  readonly subject: number;
+  readonly intervalMs: number;
+}
+
+/** Each pattern runs once for each level of the largest factor. */
+const ROWS = 5;
+
+/** Small clusters have few patterns, and are the most common. */
+const ROUNDS: Readonly<Record<number, number>> = { 2: 40, 3: 4 };
+
+/** One in this many cases has the default interval, which takes several times as long to simulate. */
+const DEFAULT_INTERVAL_EVERY = 10;
+
+/** Each pattern meets each level of each factor. The levels are shuffled, so that all their pairs occur too. */
+export function linkCases(): LinkCase[] {
+  const random = new SeededRandom(1);
+  const cases: LinkCase[] = [];
+  for (const pattern of linkPatterns()) {
+    for (let round = 0; round < (ROUNDS[pattern.nodes] ?? 1); round++) {
+      const columns = Object.entries(FACTORS).map(
+        ([name, all]) => [name, column(all, random)] as const,
+      );
+      for (let row = 0; row < ROWS; row++) {
+        const levels = Object.fromEntries(
+          columns.map(([name, levels]) => [name, levels[row]]),
+        ) as Levels;
+        const intervalMs = random.below(DEFAULT_INTERVAL_EVERY) === 0 ? 100 : 500;
+        cases.push({
+          ...pattern,
+          ...levels,
+          id: cases.length,
+          subject: random.below(pattern.nodes),
+          intervalMs,
+        });
+      }
+    }
+  }
+  return cases;
+}
+
+/** All levels, filled up with random ones, in random order. */
+function column(levels: readonly string[], random: SeededRandom): string[] {
+  return Array.from(
+    { length: ROWS },
+    (_, row) => levels[row] ?? levels[random.below(levels.length)]!,
+  )
+    .map((level) => ({ level, place: random.next() }))
+    .sort((a, b) => a.place - b.place)
+    .map(({ level }) => level);
+}
+
+/** So many cases of each cluster size. */
+export function sampleOf(cases: readonly LinkCase[], each: number, seed: number): LinkCase[] {
+  const random = new SeededRandom(seed);
+  return [2, 3, 4, 5].flatMap((nodes) => {
+    const pool = cases.filter((one) => one.nodes === nodes);
+    return Array.from({ length: each }, () => pool.splice(random.below(pool.length), 1)[0]!);
+  });
+}
+
+export function describeCase({ id, nodes, server, cuts, intervalMs, ...levels }: LinkCase): string {
+  const factors = Object.entries(levels).map(([name, level]) => `${name} ${level}`);
+  const broken = cuts.map(([a, b]) => `${a}>${b}`).join(" ");
+  return `case ${id}: ${nodes} nodes at ${intervalMs} ms, server ${server}, cuts ${broken}, ${factors.join(", ")}`;
+}
