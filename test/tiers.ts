@@ -4,11 +4,12 @@
 export const SUITES = {
   /** Virtual machines with Debian's kernel: DRBD, shared disks, watchdogs, IPVS, bonds. */
   machines: ["machines/*"],
-  /** Databases and other large programs, IPVS, stress, the life cycle of packages, fresh seeds. */
+  /** Databases and other large programs, IPVS, stress, the life cycle of packages, long simulations. */
   release: [
     "{databases,integrations,ipvs,stress}/*",
     "package/{lifecycle,rpm-install}",
     "sim/seeds-fresh",
+    "sim/links/all-cases-*",
   ],
   /** The installed packages, on machines with systemd and nothing else. */
   acceptance: ["acceptance/*"],
@@ -33,6 +34,7 @@ export const SUITES = {
     "sim/seeds-first-*",
     "sim/{checkers,even-splits,event-queue,failback,fenced-once}",
     "sim/simulated-{lost-quorum,parts,retry}",
+    "sim/links/*",
   ],
   /** Long computations: the other scenarios and seeds of the simulator, comparisons with Pacemaker. */
   exhaustive: [

@@ -27,7 +27,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         );
         break;
       case "fence":
-        parts.waiting.learnIncarnations();
+        parts.admission.waiting.learnIncarnations();
         fenceForPlan(node, parts.planning.coordinator.status, parts.fencing, output);
         break;
       case "fencing-unwanted":

@@ -4,7 +4,6 @@ import { writtenNodeId } from "../model/definition/node-ids.ts";
 import { interfaceFaultName, readInterfaceFault } from "../model/network/interface-fault.ts";
 import { withinLimits, withoutMoves } from "./admission/acting-limits.ts";
 import { Admission } from "./admission/admission.ts";
-import { WaitingNodes } from "./admission/waiting-nodes.ts";
 import { ClusterBlocks } from "./blocks/cluster-blocks.ts";
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
 import { withSurplusAddressesFirst } from "./contracts/kept-resources.ts";
@@ -46,8 +45,7 @@ import { ForcedTakeovers } from "./takeover/forced-takeovers.ts";
 export class NodeParts {
   readonly node: NodeContext;
   readonly peers: Peers;
-  readonly admission = new Admission();
-  readonly waiting: WaitingNodes;
+  readonly admission: Admission;
   readonly leadership = new Leadership();
   readonly definition: ClusterDefinition;
   readonly takeover: ForcedTakeovers;
@@ -68,7 +66,7 @@ export class NodeParts {
     const node = new NodeContext(options, this);
     this.node = node;
     this.peers = new Peers(options);
-    this.waiting = new WaitingNodes(node, this.peers, () => this.planning.coordinator.status);
+    this.admission = new Admission(node, this.peers, () => this.planning.coordinator.status);
     this.definition = new ClusterDefinition(options, {
       isSupported: () => node.olderNodes().length === 0,
       mayBeExcluded: () =>
@@ -108,7 +106,8 @@ export class NodeParts {
   }
 
   #coordinatorContext({ self, incarnation, ...options }: NodeOptions): CoordinatorContext {
-    const { node, peers, definition, fencing, standing, waiting } = this;
+    const { node, peers, definition, fencing, standing } = this;
+    const { waiting } = this.admission;
     const own = peers.ownReport;
     const activeDefinition = definition.active;
     const status = () => this.planning.coordinator.status;

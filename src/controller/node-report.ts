@@ -135,7 +135,7 @@ export function statusReport(
   });
   const { status } = parts.planning.coordinator;
   return withAbsentNodes(
-    withGrace(parts, parts.waiting.describe(withHostWarnings(report))),
+    withGrace(parts, parts.admission.waiting.describe(withHostWarnings(report))),
     plan,
     status,
     node.incidents.timeline,
@@ -247,8 +247,8 @@ function transitionReport(parts: NodeParts): TransitionReport {
   };
 }
 
-function probingWait({ waiting }: NodeParts): TransitionWait | undefined {
-  const nodes = waiting.probing();
+function probingWait({ admission }: NodeParts): TransitionWait | undefined {
+  const nodes = admission.waiting.probing();
   return nodes.length === 0 ? undefined : { code: "PROBING", nodes };
 }
 

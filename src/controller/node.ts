@@ -209,7 +209,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     this.#takeEvents();
     parts.peers.releases.record(node);
     parts.admission.reconcile(node, parts.peers, parts.planning);
-    parts.waiting.learnIncarnations();
+    parts.admission.waiting.learnIncarnations();
     this.#takeEvents();
     parts.requests.watcher.reconcile(node);
     parts.takeover.settle(node, parts.definition.store, coordinator.status, parts.fencing);

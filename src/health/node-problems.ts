@@ -70,6 +70,9 @@ function confirmAdvice(report: StatusReport, name: string): string {
 export function quorumAdvice(report: StatusReport): string {
   const { nodes, quorum, definition, warnings } = report;
   if (warnings.some(({ code }) => code === "STATE_CONFLICT")) return "resolve the conflict below";
+  if (quorum.isWaiting) {
+    return "the other nodes have quorum, and manage the resources: see paceline status there. This node joins when it has contact with all of them: repair the link shown below";
+  }
   const voters = nodes.filter(({ votes }) => votes > 0);
   const peer = voters.find(({ state }) => state === "offline" || state === "unclean");
   const isPair = voters.length === 2 && voters[0]!.votes === voters[1]!.votes;

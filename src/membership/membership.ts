@@ -142,6 +142,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   step(now: Instant, input: MembershipInput): readonly MembershipOutput[] {
     this.#outputs = [];
+    if (this.#isRepeated(input)) return this.#outputs;
     this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
     const isDue = (this.#seats.nextDeadline() ?? Number.POSITIVE_INFINITY) <= this.#knownAt;
     const isCalm =
@@ -153,6 +154,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     const canWait = isMinor || (isCalm && isAboutOutsider && this.#timers.isSet("form"));
     if (!canWait || this.#matrix.needsHub || !this.#areStillHeard()) this.#form();
     return this.#outputs;
+  }
+
+  /** Each view is answered with the excused voters. Forming a view for an unchanged answer could go on for ever. */
+  #isRepeated(input: MembershipInput): boolean {
+    if (input.kind !== "excused" || this.#view === undefined) return false;
+    const known = [[...this.#excused], this.#awaited];
+    return JSON.stringify([input.nodes, input.awaited]) === JSON.stringify(known);
   }
 
   /** Whether the input cannot change the membership. Most reports of a single loss are of this kind. */
@@ -301,7 +309,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   /** The decision to follow; undefined if this node decides. */
   #hubDecision(mutual: readonly HeardPeer[]): ViewDecision | undefined {
-    const { isHolder } = this.#seats;
+    const isHolder = this.#seats.isSeatedAmong(mutual);
     const own = { isHolder, size: this.#heard.size, decides: !this.#follows, name: this.#self };
     const decision = this.#isUndisputed
       ? undefined

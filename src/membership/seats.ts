@@ -21,7 +21,8 @@ const JOIN_MAX_MS: Millis = 1_000;
  * 2. A holder admits a node without a seat only if that node has two-way contact with every seat.
  * 3. Any other node accepts a holder only if that holder has given it a seat. So it cannot form a second quorum
  *    with a part of the view. A node that hears holders and has no seat is *waiting*.
- * 4. Without holders, all nodes that hear each other form a view.
+ * 4. Without holders, a node joins a view if it has two-way contact with all members. If it lacks that, the hub
+ *    decides who stays (`view-formation.ts`), and no member has a claim.
  */
 export class Seats {
   support: SeatSupport = "unknown";
@@ -83,6 +84,14 @@ export class Seats {
     return names;
   }
 
+  /**
+   * Whether this node is a holder, or a peer offers it a seat. The hub is chosen by this and not by `isHolder`.
+   * Otherwise a hub that excludes itself would at once follow another, take the seat, and be the hub again.
+   */
+  isSeatedAmong(peers: readonly HeardPeer[]): boolean {
+    return this.isHolder || peers.some((peer) => this.of(peer)?.has(this.#self));
+  }
+
   /** The seats for this node's advertisement. */
   advertised(): string | undefined {
     const held = this.#held;
@@ -98,8 +107,9 @@ export class Seats {
     }
     const willing = peers.filter((peer) => this.of(peer)?.has(this.#self) ?? true);
     const offered = [...new Set(willing.flatMap((peer) => this.of(peer) ?? []))];
-    if (offered.length === 0) return willing;
-    return this.#withNewcomers(willing, ({ name }) => offered.some((seats) => seats.has(name)));
+    if (offered.length > 0)
+      return this.#withNewcomers(willing, ({ name }) => offered.some((seats) => seats.has(name)));
+    return this.support === "lacking" ? willing : this.#withNewcomers(willing, isMember);
   }
 
   #withNewcomers(
@@ -128,7 +138,7 @@ export class Seats {
   ): void {
     const seats = new Set([this.#self, ...members.map(({ name }) => name), ...this.reserved]);
     const isQuorate = hasQuorum(seats);
-    const isSeated = this.isHolder || members.some((peer) => this.of(peer) !== undefined);
+    const isSeated = this.isSeatedAmong(members);
     const isSettling = isQuorate && !isSeated && this.support === "all";
     this.#holdsAt = isSettling ? (this.#holdsAt ?? now + this.#settleMs) : undefined;
     const isDue = this.#holdsAt !== undefined && now >= this.#holdsAt;

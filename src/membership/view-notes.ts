@@ -23,7 +23,8 @@ export function viewNotes(
   const nodes = view.evicted.filter((node) => !before?.evicted.includes(node));
   if (nodes.length > 0) {
     const pairs = broken.map((pair) => pair.join(" and ")).join(", ");
-    const cause = pairs === "" ? "the view's decision" : `${pairs} do not hear each other`;
+    const cause =
+      pairs === "" ? "not all nodes hear each other" : `${pairs} do not hear each other`;
     notes.push(
       note("warn", "member-evicted", `left out: ${nodes.join(", ")} (${cause})`, { nodes }),
     );

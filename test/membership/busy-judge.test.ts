@@ -53,6 +53,8 @@ test("while a newcomer waits to get in, its words change no view, and a loss cha
   const tell = (event: PeerEvent) => lab.input("a", { kind: "peer", event });
   tell({ kind: "peer-up", node: "e", incarnation: 2, advert, at });
   tell({ kind: "peer-advert", node: "e", incarnation: 2, advert, hears: [..."abc"], at });
+  for (const node of "bc")
+    tell({ kind: "peer-advert", node, incarnation: 1, advert, hears: [..."abcde"], at });
   expect(members()).toBe("abcd");
   tell({ kind: "peer-down", node: "d", incarnation: 1, reason: "silent", lastHeard: at, at });
   expect(members()).toBe("abc");
@@ -69,6 +71,8 @@ test("nodes that came together join together, though their reports are read late
   const { advert } = lab.node("b");
   const at = lab.now;
   const hears = [..."abcde"];
+  const event = { kind: "peer-advert", node: "b", incarnation: 1, advert, hears, at } as const;
+  lab.input("a", { kind: "peer", event });
   for (const node of "cde") {
     const said = { node, incarnation: 2, advert, at };
     lab.input("a", { kind: "peer", event: { kind: "peer-up", ...said } });

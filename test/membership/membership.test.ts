@@ -82,6 +82,23 @@ describe("whom to leave out", () => {
     expect(chooseExcluded(pairs("ab"), dc)).toEqual(["a"]);
   });
 
+  test("the node that serves stays, unless its side would have no quorum", () => {
+    const serving = (name: string) => ({
+      ...plain(),
+      isDc: name === "b",
+      share: { priority: 0, count: name === "a" ? 1 : 0 },
+    });
+    const needs = (votes: number) => (out: readonly string[]) =>
+      Math.max(0, out.length + votes - 5);
+    expect(chooseExcluded(pairs("ab ac"), serving, needs(3))).toEqual(["b", "c"]);
+    expect(chooseExcluded(pairs("ab ac ad"), serving, needs(3))).toEqual(["a"]);
+  });
+
+  test("a node with a seat stays, even against two newcomers", () => {
+    const seated = (name: string) => ({ ...plain(), hasSeat: name === "c" });
+    expect(chooseExcluded(pairs("ac bc"), seated)).toEqual(["a", "b"]);
+  });
+
   test("the rest has no broken pair, and no smaller set would do (brute force)", () => {
     const names = ["a", "b", "c", "d", "e", "f"];
     const all = names.flatMap((x, i) => names.slice(i + 1).map((y) => pairOf(x, y)));

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { confirmRisks } from "../../src/cli/fence/confirm-risks.ts";
 import { loadRaftState } from "../../src/consensus/raft-codec.ts";
-import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import { LAST_CHANGE_KEY } from "../../src/model/cluster/last-change.ts";
+import { withPeersAt } from "./earlier-peers.ts";
 import { OutageCluster, type OutageSetup } from "./outage-cluster.ts";
 
 const STOP_DB = {
@@ -246,17 +246,9 @@ test("half of four nodes takes over, and the other half waits and yields", () =>
 });
 
 test("beside an earlier release, a takeover starts no epoch, and status reports a contradiction", () => {
-  const asEarlier = (input: NodeInput): NodeInput => {
-    if (input.kind !== "peer" || input.event.kind !== "peer-up") return input;
-    const { level, ...advert } = input.event.advert;
-    return { ...input, event: { ...input.event, advert } };
-  };
   const pair = takenOver((each) => [each.edit("node1", "alone"), each.cluster.runFor(1_000)], {
     mayFork: true,
-    wrap: (node) => ({
-      step: (now, input) => node.step(now, asEarlier(input)),
-      nextDeadline: () => node.nextDeadline(),
-    }),
+    wrap: withPeersAt(undefined),
   });
   expect(pair.cluster.observe(pair.cluster.host("node2"))?.epoch).not.toContain(" ");
   pair.boot("node1");

@@ -7,7 +7,7 @@ import {
 } from "./cluster-simulation.ts";
 import { describeDecisions } from "./decision-time.ts";
 import { runEditCampaign } from "./edit-campaign.ts";
-import { runLinkCampaign, traceLinkCase } from "./links/link-campaign.ts";
+import { runLinkCampaign, selectCases, traceLinkCase } from "./links/link-campaign.ts";
 import { OPERATOR_PROFILES, type OperatorProfile } from "./operator-profiles.ts";
 import { simulateOperator } from "./operator-simulation.ts";
 import { PROFILES } from "./profiles.ts";
@@ -21,7 +21,7 @@ const ALL_PROFILES: readonly AnyProfile[] = [...PROFILES, ...OPERATOR_PROFILES];
 const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME] [--short] [--for SECONDS]
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
        npm run simulate -- --edits N [--from S | --seed S] [--for SECONDS]
-       npm run simulate -- --links all | --links N [--from S] | --case N [--lines N]
+       npm run simulate -- --links all | --links I/N | --links N [--from S] | --case N [--lines N]
        npm run simulate -- --seed S [--profile NAME] [--short] [--lines N] [--node NAME]
 
 Runs whole clusters on virtual time under faults, and checks invariants after every step.
@@ -30,7 +30,8 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --short     faults for a shorter time, as the tests do; seeds mean something else then
 --nodes N   loses one node of N, and the DC of N: how long until it is missed, and until the others act
 --edits N   at least so many random edits of the definition, a third of them during a fault
---links N   judges availability under broken links: all cases, or a sample of N for each cluster size
+--links N   judges availability under broken links: all cases, the I-th of N parts, or a sample of N
+            cases for each cluster size
 --case N    the trace of one of those cases
 --seed S    one seed of every profile, with a readable trace of those that fail; of one profile
             the trace is always printed
@@ -166,7 +167,7 @@ function main(): number {
     return 2;
   }
   if (values.links !== undefined)
-    return Math.min(1, runLinkCampaign(values.links, Number(values.from), print));
+    return Math.min(1, runLinkCampaign(selectCases(values.links, Number(values.from)), print));
   if (values.case !== undefined)
     return Math.min(1, traceLinkCase(Number(values.case), Number(values.lines), print));
   if (values.nodes !== undefined) {

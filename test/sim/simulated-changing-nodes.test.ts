@@ -271,14 +271,12 @@ describe("one of three that was taken out, and need not ask anybody", () => {
     expect(powerOf(cluster)).toEqual([]);
   });
 
-  test("fences nobody that it comes to hear before it has", () => {
+  test("fences nobody while it is isolated, nor when it hears the others again", () => {
     const { cluster, settles, gone } = goneOfFour();
     cluster.network.partition([[gone], without(gone)], cluster.links);
     cluster.host(gone).startDaemon();
     cluster.runFor(10_000);
-    expect(cluster.trace.lines().join("\n")).toMatch(
-      new RegExp(`${gone} .*warn fencing: reboot of `),
-    );
+    expect(cluster.trace.lines().filter((line) => line.includes("warn fencing: "))).toEqual([]);
     cluster.network.healAll();
     cluster.runFor(60_000);
     expect(activeOn(cluster, gone)).toEqual([]);

@@ -3,6 +3,7 @@ import { SeededRandom } from "../../src/core/random.ts";
 import { leastWatchdogWait } from "../../src/model/cluster/watchdog-times.ts";
 import type { Profile } from "./cluster-simulation.ts";
 import { drawCluster } from "./drawn-cluster.ts";
+import { withPeersAt } from "./earlier-peers.ts";
 import { PROFILES } from "./profiles.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
@@ -12,13 +13,13 @@ import { busyHostOf, dcOf, smallCluster } from "./small-cluster.ts";
 const PROFILE: Profile = { ...PROFILES[0]!, nodes: [3, 5], overlapMaxMs: 0 };
 
 /** A cluster without any fencing device whose nodes have watchdogs, settled. */
-function guarded(seed: number, profile = PROFILE) {
+function guarded(seed: number, profile = PROFILE, more = {}) {
   const drawn = drawCluster(new SeededRandom(seed), profile);
   // The shortest that can be proven: what does not hold shows with that first.
   const waitMs = leastWatchdogWait(drawn.definition.messaging.advertIntervalMs);
   const wanted = `fencing-enabled: true, fencing-watchdog-timeout: ${waitMs}ms`;
   const text = drawn.definition.text.replace("fencing-enabled: false", wanted);
-  const { cluster, settles } = smallCluster(seed, profile, () => text);
+  const { cluster, settles } = smallCluster(seed, profile, () => text, more);
   cluster.startAll();
   expect(settles(30_000)).toBe(true);
   cluster.runFor(1_000);
@@ -139,7 +140,8 @@ describe("watchdog self-fencing in whole clusters", () => {
     "seed %i: nothing is started on a node that is back before its watchdog is armed",
     (seed) => {
       const five: Profile = { ...PROFILE, nodes: [5, 5], intervalMs: 200 };
-      const { cluster, settles, waitMs } = guarded(seed, five);
+      // Beside release 0.4, a node is admitted without contact with all members.
+      const { cluster, settles, waitMs } = guarded(seed, five, { wrap: withPeersAt(4) });
       const back = cluster.hosts.find((host) => !cluster.observe(host)?.leads) as SimulatedHost;
       const others = cluster.hosts.filter((host) => host !== back).map((host) => host.name);
       back.powerOff();

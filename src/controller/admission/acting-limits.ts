@@ -1,11 +1,10 @@
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Plan } from "../../model/reports/plan.ts";
-import { operationLimits } from "../../policy/operation-limits.ts";
 import { isActing, type NodeFacts } from "../contracts/node-facts.ts";
 import { requiresFencing } from "../fencing/stale-copies.ts";
 import { withoutHeld } from "../grace/held-actions.ts";
+import { type OwnReport, UNADMITTED } from "../peers/own-report.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { type OwnReport, UNADMITTED } from "./own-report.ts";
 
 /*
  * Limits what a side without quorum may do in a cluster with fencing, under every `no-quorum-policy`.
@@ -25,12 +24,6 @@ export function needsAdmission(
   { operation, resource }: { readonly operation: string; readonly resource?: string | undefined },
 ): boolean {
   return STARTING.has(operation) && resource !== undefined && requiresFencing(definition, resource);
-}
-
-/** Whether rule 1 leaves this node nothing to start, as under `no-quorum-policy: freeze`. */
-export function startsNothing({ definition }: NodeFacts, own: OwnReport): boolean {
-  if (own.isAdmitted || !definition.choices.fencingEnabled) return false;
-  return [...operationLimits(definition.policy).values()].every(({ needsFencing }) => needsFencing);
 }
 
 function unadmitted(node: NodeFacts, own: OwnReport, status: CollectedStatus): string[] {

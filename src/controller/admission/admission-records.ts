@@ -1,8 +1,8 @@
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import { REPORT_SERIAL } from "../peers/own-report.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { RecordWriter, recorded } from "../state/node-records.ts";
-import { REPORT_SERIAL } from "./own-report.ts";
 
 /** A permanent node attribute: the incarnation and the report serial with which the node was last admitted. */
 const RECORD = "#fencing-admitted";

@@ -1,16 +1,19 @@
 import type { Instant } from "../../core/units.ts";
 import type { SeatSupport } from "../../membership/seats.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { Planning } from "../planning/node-planning.ts";
+import type { CollectedStatus } from "../state/collected-status.ts";
 import { AdmissionRecords } from "./admission-records.ts";
-import { ProbeMarks } from "./own-report.ts";
+import { ProbeMarks } from "./probe-marks.ts";
 import { Sightings } from "./sightings.ts";
+import { WaitingNodes } from "./waiting-nodes.ts";
 
 /**
  * Lets the cluster continue without fencing a node that runs but cannot be admitted (`membership/seats.ts`).
  *
- *     the node outside       probes, stops what requires fencing, and advertises that it is idle   `own-report.ts`
+ *     the node outside       probes, stops what requires fencing, and advertises that it is idle   `peers/own-report.ts`
  *     a member that hears it relays the advertisement in its own status                            `sightings.ts`
  *     the DC                 plans as if the node were off, until it has admitted it               `waiting-nodes.ts`
  *
@@ -22,7 +25,12 @@ export class Admission {
   readonly #marks = new ProbeMarks();
   readonly #sightings = new Sightings();
   readonly #records = new AdmissionRecords();
+  readonly waiting: WaitingNodes;
   #support: SeatSupport = "unknown";
+
+  constructor(node: NodeFacts, peers: Peers, status: () => CollectedStatus) {
+    this.waiting = new WaitingNodes(node, peers, status);
+  }
 
   nextDeadline(): Instant | undefined {
     return this.#sightings.nextDeadline();
@@ -39,7 +47,7 @@ export class Admission {
       node.events.add("membership", { kind: "reserved", nodes });
     const isUsed = node.definition.choices.fencingEnabled && support === "all";
     this.#marks.reconcile(node, coordinator);
-    peers.ownReport.reconcile(node, executor);
+    peers.ownReport.reconcile(node, peers.membership, executor);
     this.#sightings.reconcile(node, peers, coordinator.status, isUsed);
     if (isUsed) this.#records.reconcile(node, coordinator.status);
   }

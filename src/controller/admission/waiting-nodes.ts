@@ -15,6 +15,9 @@ import { relayedSightings, type Sighting } from "./sightings.ts";
 /** The states of one report in the order in which they can follow each other. */
 const STATES: readonly Sighting["state"][] = ["probing", "idle", "active"];
 
+/** These warnings would mislead on a waiting node: the other nodes run, and have quorum. */
+const ABOUT_FENCING_OTHERS = ["unfenceable", "MAYBE_OFF"];
+
 /**
  * The DC's verdict on the nodes that run outside its view. Their reports are newer than the records of how they
  * departed.
@@ -96,8 +99,12 @@ export class WaitingNodes {
     return withoutHeld(plan, ({ kind, node = "" }) => kind === "fence" && probing.includes(node));
   }
 
-  /** Shows the verdicts in a status report. */
+  /** Shows the verdicts in a status report, or that this node itself is waiting. */
   describe(report: StatusReport): StatusReport {
+    if (this.#node.view?.isWaiting) {
+      const warnings = report.warnings.filter(({ code }) => !ABOUT_FENCING_OTHERS.includes(code));
+      return { ...report, warnings, quorum: { ...report.quorum, isWaiting: true } };
+    }
     const reports = this.reports();
     const describe = (row: NodeReport): NodeReport => {
       const state = reports.get(row.name)?.state;

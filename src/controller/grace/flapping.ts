@@ -40,6 +40,8 @@ export class Flapping {
   readonly #expelled = new Set<string>();
   /** The `quorateMs` of the silences that go on, up to the last view. */
   readonly #quorateMs = new Map<string, Millis>();
+  /** When the silence began in which a peer was last lost. Gaining quorum restarts its count, but does not undo that. */
+  readonly #lostSince = new Map<string, Instant>();
   #viewedAt: Instant = 0;
 
   /** `silences` are those of the view `before`. */
@@ -51,6 +53,7 @@ export class Flapping {
       const quorateMs = (this.#quorateMs.get(name) ?? 0) + addedMs;
       const isBack = view.joined.includes(name);
       this.#quorateMs.set(name, isBack ? 0 : quorateMs);
+      if (node.now >= lostAt(node, silence)) this.#lostSince.set(name, silence.since);
       if (isBack) this.#returned(node, silence, quorateMs);
     }
   }
@@ -69,8 +72,7 @@ export class Flapping {
   #returned(node: NodeFacts, silence: Silence, quorateMs: Millis): void {
     const { name, incarnation, since } = silence;
     const { now } = node;
-    // A short loss of quorum restarts the count for a peer that was lost long ago.
-    const wasLost = now >= lostAt(node, silence) || quorateMs >= peerGraceMs(node, name);
+    const wasLost = this.#lostSince.get(name) === since || quorateMs >= peerGraceMs(node, name);
     const isInTime = node.members().get(name) === incarnation && !wasLost;
     this.#add(node, name, { from: since, to: now, quorateMs }, isInTime);
     this.#expelled.delete(name);

@@ -4,7 +4,6 @@ import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-fact
 import type { Coordination } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
-import type { Peers } from "../peers/peers.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
@@ -23,7 +22,7 @@ const RESEND_MS: Millis = 1_000;
 /** The parts that must know of a collection before it is answered. */
 interface Collected {
   readonly fencing: FencingState;
-  readonly peers: Peers;
+  readonly peers: { readonly ownReport: { collectedByDc(node: ThisNode): void } };
 }
 
 /** Tracks a member's wait for its coordinator to collect its status. */

@@ -1,6 +1,5 @@
 import type { WallTime } from "../../core/units.ts";
 import type { NoQuorumPolicy } from "../../model/definition/definition.ts";
-import { startsNothing } from "../admission/acting-limits.ts";
 import { isActing, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { peersWithNewerDefinition } from "../definition/definition-gossip.ts";
@@ -52,7 +51,7 @@ export function noQuorumPolicyOf(
   if (peersWithNewerDefinition(node, membership, activeDefinition).length > 0) return "stop";
   const isUnsure = links.isMute || activeDefinition.isStateLost || mayBeReplaced(node);
   if (isUnsure) return "freeze";
-  return startsNothing(node, ownReport) && !isBarred(node.definition, node.view)
+  return ownReport.startsNothing(node) && !isBarred(node.definition, node.view)
     ? "freeze"
     : "ignore";
 }

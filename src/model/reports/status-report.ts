@@ -105,6 +105,8 @@ export interface QuorumReport {
   readonly mayBeOutdated?: true;
   /** With `mayBeOutdated`: the nodes that are not known to run 0.4, and could not yield to a takeover. */
   readonly olderNodes?: readonly string[];
+  /** Other nodes have quorum, and do not admit this one because it lacks contact with some of them. */
+  readonly isWaiting?: true;
   /** The no-quorum-policy in force. */
   readonly policy: string;
   /** The last known state of the tie-breaker; null if none is configured. */

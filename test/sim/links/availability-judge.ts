@@ -67,11 +67,12 @@ export class AvailabilityJudge implements Checker {
     event();
     if (phase.resets !== undefined) this.#losses = [];
     this.#log = [];
+    const present = [...running, ...(phase.boots ?? [])];
+    if (phase.resets !== undefined) awaitQuorum(site, present, phase.resets);
     const begin = cluster.queue.now;
     const boundMs = RESUMES_MS[settings.fencing] + (running.length === 0 ? STARTUP_MS : 0);
     cluster.runFor(boundMs + QUIET_MS[settings.fencing]);
     const problems = this.#powerProblems();
-    const present = [...running, ...(phase.boots ?? [])];
     if (!isPromised(site, present, phase, owner?.name)) return problems;
     this.wasPromised = true;
     const serving = ownersOf(cluster).filter((host) => cluster.observe(host)?.quorate);
@@ -109,6 +110,16 @@ export class AvailabilityJudge implements Checker {
     if (isFailback && harm.length === 1 && harm[0]!.what === "stops the service") return [];
     return harm.map(({ what }) => `${before} ${what}, although its side has quorum`);
   }
+}
+
+/** If the others need the node that was reset, the bound counts from when all run again. */
+function awaitQuorum(site: LinkCluster, present: readonly string[], reset: string): void {
+  const others = present.filter((name) => name !== reset);
+  if (quorateSides(site, others).length > 0) return;
+  const { cluster } = site;
+  const runs = (name: string) => cluster.host(name).daemon !== undefined;
+  // Meanwhile the others may be reset by their watchdogs, or power themselves off.
+  cluster.runUntil(() => present.every(runs), QUIET_MS.watchdog);
 }
 
 /** Whether the premises of rule 1 hold. */

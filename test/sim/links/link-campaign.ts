@@ -1,12 +1,18 @@
 import type { SimulatedCluster } from "../simulated-cluster.ts";
-import { describeCase, linkCases, sampleOf } from "./link-cases.ts";
+import { describeCase, type LinkCase, linkCases, sampleOf } from "./link-cases.ts";
 import { tryLinks } from "./link-trial.ts";
 
 type Print = (line: string) => void;
 
-/** `--links all`, or `--links N` for a sample of N cases of each cluster size. Returns the number of failures. */
-export function runLinkCampaign(size: string, seed: number, print: Print): number {
-  const cases = size === "all" ? linkCases() : sampleOf(linkCases(), Number(size), seed);
+/** `all`; `I/N` for the I-th of N equal parts; or a number, for a sample of so many cases of each cluster size. */
+export function selectCases(selection: string, seed: number): LinkCase[] {
+  const [first = 0, parts] = selection.replace("all", "1/1").split("/").map(Number);
+  if (parts === undefined) return sampleOf(linkCases(), first, seed);
+  return linkCases().filter(({ id }) => id % parts === first - 1);
+}
+
+/** Returns the number of failures. */
+export function runLinkCampaign(cases: readonly LinkCase[], print: Print): number {
   const slowest = new Map<string, number>();
   let failed = 0;
   let promised = 0;

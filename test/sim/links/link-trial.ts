@@ -52,7 +52,7 @@ export function tryLinks(
   return { problems, wasPromised: judge.wasPromised, slowestMs: judge.slowestMs };
 }
 
-function shutDown(cluster: SimulatedCluster, host: SimulatedHost): void {
+export function shutDown(cluster: SimulatedCluster, host: SimulatedHost): void {
   host.deliver({ kind: "shutdown", mode: "leave" });
   if (!cluster.runUntil(() => host.daemon === undefined, 60_000))
     throw new Error(`${host.name} does not leave`);

@@ -1,10 +1,10 @@
 import { note } from "../../core/note.ts";
+import type { Membership } from "../../membership/membership.ts";
 import type { OutsideReport } from "../../model/cluster/peer.ts";
-import type { Plan, PlanAction } from "../../model/reports/plan.ts";
-import { isQuorate } from "../contracts/node-facts.ts";
+import { operationLimits } from "../../policy/operation-limits.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { requiresFencing } from "../fencing/stale-copies.ts";
-import type { Coordinator } from "../planning/coordinator.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
 /** A transient attribute: no DC has collected this node's status since its daemon started or it became idle. */
@@ -12,14 +12,14 @@ export const UNADMITTED = "#fencing-unadmitted";
 /** A transient attribute: the serial of this node's last report. */
 export const REPORT_SERIAL = "#fencing-report";
 /** A transient attribute that the acting coordinator sets: `idle` or `active`, once its work on the node is done. */
-const PROBED = "#fencing-probed";
+export const PROBED = "#fencing-probed";
 
 /**
  * What this node advertises about its resources that require fencing, while it is not a member of a quorate view.
  * A former member reports only when it knows that the others continue without it.
  */
 export class OwnReport {
-  /** The view has had quorum since this daemon started. */
+  /** Since this daemon started, its view has had a quorum that the other members saw too. */
   hasHadQuorum = false;
   #isAdmitted = false;
   #report: OutsideReport = { state: "probing", serial: 0 };
@@ -39,6 +39,14 @@ export class OwnReport {
     return !this.#isAdmitted && this.#report.state === "active";
   }
 
+  /** Whether this node may start nothing at all (`acting-limits.ts`), as under `no-quorum-policy: freeze`. */
+  startsNothing({ definition }: NodeFacts): boolean {
+    if (this.#isAdmitted || !definition.choices.fencingEnabled) return false;
+    return [...operationLimits(definition.policy).values()].every(
+      ({ needsFencing }) => needsFencing,
+    );
+  }
+
   /** Must be called before the DC gets the status, and so before it can give an order. */
   collectedByDc(node: ThisNode): void {
     if (this.#isPublished) {
@@ -50,8 +58,8 @@ export class OwnReport {
     this.#report = { ...this.#report, state: "active" };
   }
 
-  reconcile(node: ThisNode, executor: OrderExecutor): void {
-    this.hasHadQuorum ||= isQuorate(node);
+  reconcile(node: ThisNode, membership: Membership, executor: OrderExecutor): void {
+    this.hasHadQuorum ||= isQuorate(node) && (this.#isAdmitted || peersAgree(node, membership));
     if (!node.definition.choices.fencingEnabled) return;
     if (this.#isAdmitted && node.view?.isWaiting && !executor.servesDc) this.#isAdmitted = false;
     if (this.#isAdmitted) return;
@@ -73,40 +81,11 @@ export class OwnReport {
   }
 }
 
+/** A waiting node may count a member whose daemon has just restarted, although that member does not count it. */
+function peersAgree({ view, now }: NodeFacts, membership: Membership): boolean {
+  return (view?.peers ?? []).every(({ name }) => membership.said(now, name)?.advert.quorate);
+}
+
 function publish(node: ThisNode, name: string, value: string): void {
   node.events.add("lrm", { kind: "set-attribute", name, value });
-}
-
-/** On an acting coordinator: tells each unadmitted member the outcome of its probes and stops. Only a plan shows it. */
-export class ProbeMarks {
-  #plan: Plan | undefined;
-
-  reconcile(node: ThisNode, coordinator: Coordinator): void {
-    const { plan, status, by, runner, inherited } = coordinator;
-    if (plan === this.#plan) return;
-    this.#plan = plan;
-    if (plan === undefined || !by?.acting || status.missing().length > 0) return;
-    const actions = [...plan.actions, ...runner.inFlight().map(({ action }) => action)];
-    const busy = new Set(
-      [...actions.filter(isWork), ...inherited.running].map((each) => each.node),
-    );
-    const exclusive = plan.placements.filter(({ resource }) =>
-      requiresFencing(node.definition, resource),
-    );
-    for (const name of status.memberNames()) {
-      const attributes = status.get(name)?.attributes ?? {};
-      if (attributes[UNADMITTED] === undefined || busy.has(name)) continue;
-      const value = exclusive.some(({ current }) => current.nodes.includes(name))
-        ? "active"
-        : "idle";
-      if (attributes[PROBED] === value) continue;
-      const order = { kind: "set-attribute", term: by.term, name: PROBED, value } as const;
-      node.send(name, { t: "order", by, order });
-    }
-  }
-}
-
-function isWork({ kind, operation, intervalMs }: PlanAction): boolean {
-  const isProbe = operation === "monitor" && !intervalMs;
-  return kind === "resource" && (isProbe || operation === "stop" || operation === "demote");
 }

@@ -1,0 +1,39 @@
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { requiresFencing } from "../fencing/stale-copies.ts";
+import { PROBED, UNADMITTED } from "../peers/own-report.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
+
+/** On an acting coordinator: tells each unadmitted member the outcome of its probes and stops. Only a plan shows it. */
+export class ProbeMarks {
+  #plan: Plan | undefined;
+
+  reconcile(node: ThisNode, coordinator: Coordinator): void {
+    const { plan, status, by, runner, inherited } = coordinator;
+    if (plan === this.#plan) return;
+    this.#plan = plan;
+    if (plan === undefined || !by?.acting || status.missing().length > 0) return;
+    const actions = [...plan.actions, ...runner.inFlight().map(({ action }) => action)];
+    const busy = new Set(
+      [...actions.filter(isWork), ...inherited.running].map((each) => each.node),
+    );
+    const exclusive = plan.placements.filter(({ resource }) =>
+      requiresFencing(node.definition, resource),
+    );
+    for (const name of status.memberNames()) {
+      const attributes = status.get(name)?.attributes ?? {};
+      if (attributes[UNADMITTED] === undefined || busy.has(name)) continue;
+      const value = exclusive.some(({ current }) => current.nodes.includes(name))
+        ? "active"
+        : "idle";
+      if (attributes[PROBED] === value) continue;
+      const order = { kind: "set-attribute", term: by.term, name: PROBED, value } as const;
+      node.send(name, { t: "order", by, order });
+    }
+  }
+}
+
+function isWork({ kind, operation, intervalMs }: PlanAction): boolean {
+  const isProbe = operation === "monitor" && !intervalMs;
+  return kind === "resource" && (isProbe || operation === "stop" || operation === "demote");
+}

@@ -1,0 +1,103 @@
+import { describe, expect, test } from "vitest";
+import { Seats } from "../../src/membership/seats.ts";
+
+const NAMES = ["a", "b", "c", "d", "e"];
+const SETTLE_MS = 500;
+
+/** `hears` and `seats` are strings of node names. */
+function peer(name: string, hears: string, seats?: string) {
+  const mask = [...(seats ?? "")].reduce((sum, each) => sum + 2 ** NAMES.indexOf(each), 0);
+  const advert = { seats: seats && mask.toString(16) };
+  return { name, incarnation: 1, advert, decision: undefined, hears: new Set(hears) } as never;
+}
+
+const hasQuorum = (names: ReadonlySet<string>) => names.size >= 3;
+
+function nodeA(support = "all") {
+  const seats = Object.assign(new Seats("a", SETTLE_MS), { support });
+  seats.define(NAMES);
+  return {
+    seats,
+    admits: (peers, members = "") =>
+      seats
+        .admit(peers, ({ name }) => members.includes(name))
+        .map(({ name }) => name)
+        .join(""),
+    sees: (now: number, members, heard = members) => seats.update(now, members, heard, hasQuorum),
+  };
+}
+
+const [B, C] = [peer("b", "acd"), peer("c", "abd")];
+
+function holder() {
+  const node = nodeA();
+  node.sees(0, [B, C]);
+  node.sees(SETTLE_MS, [B, C]);
+  return node;
+}
+
+describe("holding seats", () => {
+  test("begins after the view has had quorum for a moment, and ends with the quorum", () => {
+    const { seats, sees } = nodeA();
+    sees(0, [B, C]);
+    expect([seats.advertised(), seats.nextDeadline()]).toEqual([undefined, SETTLE_MS]);
+    sees(SETTLE_MS, [B, C]);
+    expect(seats.advertised()).toBe("7");
+    sees(SETTLE_MS + 1, [B]);
+    expect(seats.advertised()).toBeUndefined();
+  });
+
+  test("begins at once when a holder admits the node", () => {
+    const { seats, sees } = nodeA();
+    sees(0, [peer("b", "ac", "abc"), C]);
+    expect(seats.isHolder).toBe(true);
+  });
+
+  test.each(["lacking", "unknown"])("does not begin while the support is %s", (support) => {
+    const { seats, sees } = nodeA(support);
+    sees(0, [B, C]);
+    sees(10 * SETTLE_MS, [B, C]);
+    expect(seats.isHolder).toBe(false);
+  });
+
+  test("includes a member whose daemon is restarting", () => {
+    const { seats, sees } = holder();
+    seats.reserved = new Set("c");
+    sees(2 * SETTLE_MS, [B]);
+    expect(seats.advertised()).toBe("7");
+  });
+});
+
+describe("admission", () => {
+  test.each([
+    ["has contact with all members", [B, C, peer("d", "abc")], "bcd"],
+    ["does not hear a member", [B, C, peer("d", "ab")], "bc"],
+    ["is not heard by a member", [B, peer("c", "ab"), peer("d", "abc")], "bc"],
+  ])("of a newcomer that %s", (_title, peers, admitted) => {
+    expect(holder().admits(peers, "bc")).toBe(admitted);
+    expect(nodeA().admits(peers, "bc")).toBe(admitted);
+    expect(nodeA("lacking").admits(peers, "bc")).toBe("bcd");
+  });
+
+  test("of two newcomers that do not reach each other takes one", () => {
+    const peers = [peer("b", "acde"), peer("c", "abde"), peer("d", "abc"), peer("e", "abc")];
+    expect(holder().admits(peers, "bc")).toBe("bcd");
+  });
+
+  test("waits for a restarting member, which needs no new admission itself", () => {
+    const { seats, admits } = holder();
+    seats.reserved = new Set("c");
+    expect(admits([B, peer("d", "ab")], "b")).toBe("b");
+    expect(admits([B, peer("c", "a")], "b")).toBe("bc");
+  });
+
+  test("a node without a seat forms no view with holders, and is waiting after a moment", () => {
+    const { seats, admits, sees } = nodeA();
+    const holders = [peer("b", "acd", "bcd"), peer("c", "abd", "bcd")];
+    expect(admits(holders)).toBe("");
+    sees(0, [], holders);
+    expect(seats.isWaiting).toBe(false);
+    sees(SETTLE_MS, [], holders);
+    expect(seats.isWaiting).toBe(true);
+  });
+});

@@ -1,0 +1,3 @@
+import { testHalfOfCases } from "./case-batches.ts";
+
+testHalfOfCases(1);

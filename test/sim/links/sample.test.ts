@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import { describeCase, FACTORS, linkCases, sampleOf } from "./link-cases.ts";
+import { linkPatterns } from "./link-patterns.ts";
+import { tryLinks } from "./link-trial.ts";
+
+const CASES = linkCases();
+
+test.each(sampleOf(CASES, 8, 1).map((each) => [describeCase(each), each] as const))(
+  "%s",
+  (_title, each) => {
+    expect(tryLinks(each).problems, `npm run simulate -- --case ${each.id}`).toEqual([]);
+  },
+);
+
+/** Cases that once failed: a quorum of nodes that do not reach each other, and a hub that changed endlessly. */
+test.each([12071, 17657])("case %i", (id) => {
+  expect(tryLinks(CASES[id]).problems).toEqual([]);
+});
+
+test("the number of patterns is that of the graphs with one or two marked nodes, less the empty graph", () => {
+  const counts = [2, 3, 4, 5].map((size) =>
+    [0, 1].map(
+      (role) =>
+        linkPatterns().filter(({ nodes, server }) => nodes === size && server === role).length,
+    ),
+  );
+  // By Burnside's lemma. Four nodes with two marked have (2^12 + 2^7) / 2 directed graphs, for example.
+  expect(counts).toEqual([
+    [4 - 1, 4 - 1],
+    [36 - 1, 64 - 1],
+    [752 - 1, 2112 - 1],
+    [90 - 1, 240 - 1],
+  ]);
+});
+
+test("each pattern meets each level of each factor", () => {
+  const levels = Object.values(FACTORS).flat().length;
+  const met = new Map<string, Set<string>>();
+  for (const each of CASES) {
+    const pattern = JSON.stringify([each.nodes, each.server, each.cuts]);
+    const seen = met.get(pattern) ?? new Set();
+    for (const factor of Object.keys(FACTORS)) seen.add(`${factor} ${each[factor]}`);
+    met.set(pattern, seen);
+  }
+  expect(met.size).toBe(linkPatterns().length);
+  expect([...met].filter(([, seen]) => seen.size !== levels)).toEqual([]);
+});
+
+test.each([2, 3, 4, 5])("with %i nodes, all pairs of levels occur", (size) => {
+  const cases = CASES.filter(({ nodes }) => nodes === size);
+  for (const [a, first] of Object.entries(FACTORS))
+    for (const [b, second] of Object.entries(FACTORS).filter(([name]) => name > a))
+      expect(new Set(cases.map((each) => `${each[a]} ${each[b]}`)).size, `${a}, ${b}`).toBe(
+        first.length * second.length,
+      );
+});

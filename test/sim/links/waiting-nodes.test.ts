@@ -1,0 +1,228 @@
+import { describe, expect, test } from "vitest";
+import { findProblems } from "../../../src/health/problems.ts";
+import { withPeersAt } from "../earlier-peers.ts";
+import { dcOf } from "../small-cluster.ts";
+import { linkScenario, startByInit } from "./link-scenario.ts";
+
+/** Longer than a grace period, a fencing and a boot, several times over. */
+const LASTING_MS = 60_000;
+
+const POLICIES = ["stop", "freeze", "ignore", "demote", "suicide"] as const;
+
+/** The third node is off, and its link to the server is broken. */
+function beforeBoot(...options: Parameters<typeof linkScenario>) {
+  const site = linkScenario(...options);
+  const [dc, server, other] = site.hosts;
+  site.shutDown(other);
+  site.strike();
+  return { ...site, dc, server, other };
+}
+
+function withWaitingNode(...options: Parameters<typeof linkScenario>) {
+  const site = beforeBoot(...options);
+  site.boot(site.other);
+  site.cluster.runFor(10_000);
+  return site;
+}
+
+describe("a broken link between two data nodes", () => {
+  test.each([1, 2, 3])(
+    "the server stays, and the other node is fenced at most once (seed %i)",
+    (id) => {
+      const { cluster, hosts, strike, losses, starts, owners, membersOf } = linkScenario({
+        id,
+        service: "replicated",
+      });
+      const [dc, server, other] = hosts;
+      strike();
+      cluster.runFor(LASTING_MS);
+      expect([[], [other.name]]).toContainEqual(losses);
+      expect(starts).toEqual([]);
+      expect(owners()).toEqual([server.name]);
+      cluster.network.healAll();
+      expect(cluster.runUntil(() => membersOf(dc)?.length === 3, 10_000)).toBe(true);
+    },
+  );
+
+  test.each(POLICIES)("a node that boots waits, and nobody loses power (%s)", (policy) => {
+    const { cluster, dc, server, losses, starts, membersOf } = withWaitingNode({ policy });
+    cluster.runFor(LASTING_MS);
+    expect({ losses, starts }).toEqual({ losses: [], starts: [] });
+    expect(membersOf(dc)).toEqual([dc.name, server.name]);
+  });
+
+  test("the service does not return to a preferred node that cannot join", () => {
+    const { cluster, hosts, shutDown, strike, boot, losses, starts } = linkScenario();
+    const [, preferred, other] = hosts;
+    shutDown(preferred);
+    strike();
+    boot(preferred);
+    cluster.runFor(LASTING_MS);
+    expect({ losses, starts }).toEqual({ losses: [], starts: [other.name] });
+  });
+
+  test("status on both sides names the broken link", () => {
+    const { dc, server, other, statusOn } = withWaitingNode();
+    const rowOf = (host, { name }) => statusOn(host).nodes.find((row) => row.name === name);
+    for (const host of [dc, server]) {
+      expect(rowOf(host, other)).toMatchObject({
+        state: "offline",
+        why: { code: "WAITING", isIdle: true },
+      });
+      expect(rowOf(host, other)?.detail).toContain(server.name);
+    }
+    expect(rowOf(other, server)?.detail).toBe(`alive, but cut off from ${other.name}`);
+  });
+
+  test("status on the waiting node says that the others continue, and suggests no fencing", () => {
+    const { other, statusOn } = withWaitingNode();
+    const problems = JSON.stringify(findProblems(statusOn(other)));
+    expect(problems).toContain("the other nodes have quorum");
+    expect(problems).not.toMatch(/fence/);
+  });
+
+  test.each([1, 2, 3, 4])(
+    "a node that returns after a long time blames nobody for the silence (seed %i)",
+    (id) => {
+      const { cluster, hosts, cut, statusOn } = linkScenario({ id, nodes: 5, witness: "other" });
+      const witness = hosts[4];
+      cut(witness, [hosts[1]]);
+      cluster.runFor(40_000);
+      cluster.network.healAll();
+      cluster.runFor(20_000);
+      expect(statusOn(witness).warnings.map(({ code }) => code)).not.toContain("NODE_FLAPPING");
+    },
+  );
+
+  test("the waiting node takes over once the member that it cannot reach is gone", () => {
+    const { cluster, server, other, owners, losses } = withWaitingNode();
+    server.powerOff();
+    expect(cluster.runUntil(() => owners()[0] === other.name, 20_000)).toBe(true);
+    expect(losses).toEqual([server.name]);
+  });
+
+  test.each(["dc", "server", "other"] as const)(
+    "a restart of the daemon on the %s node changes nothing",
+    (role) => {
+      const site = withWaitingNode();
+      const { cluster, dc, server, losses, starts, membersOf } = site;
+      site[role].upgradeDaemon(3_000);
+      cluster.runFor(LASTING_MS);
+      expect({ losses, starts }).toEqual({ losses: [], starts: [] });
+      expect(membersOf(dc)).toEqual([dc.name, server.name]);
+    },
+  );
+});
+
+describe("the report of a waiting node", () => {
+  test.each(POLICIES)(
+    "a service that was started at boot is stopped without fencing (%s)",
+    (policy) => {
+      const { cluster, other, boot, losses } = beforeBoot({ policy, service: "replicated" });
+      boot(other);
+      startByInit(other, "replica");
+      cluster.runFor(LASTING_MS);
+      expect([...other.world.active().keys()]).toEqual([]);
+      expect(losses).toEqual([]);
+    },
+  );
+
+  test("a node that cannot stop such a service is fenced", () => {
+    const { cluster, other, boot, losses, starts } = beforeBoot({ service: "replicated" });
+    other.world.faults = (_host, _resource, action) =>
+      action === "stop" ? { kind: "fail", rc: 1 } : undefined;
+    boot(other);
+    startByInit(other, "replica");
+    cluster.runFor(LASTING_MS);
+    expect({ losses, starts }).toEqual({ losses: [other.name], starts: [] });
+  });
+
+  test("a node that is still probing is shown as unclean, and is not fenced", () => {
+    const { cluster, dc, other, boot, losses, statusOn } = beforeBoot();
+    other.world.latencyMin = 8_000;
+    boot(other);
+    cluster.runFor(6_000);
+    const { nodes, transition } = statusOn(dc);
+    expect(nodes.find(({ name }) => name === other.name)).toMatchObject({
+      state: "unclean",
+      why: { code: "WAITING", isIdle: false },
+    });
+    expect(transition.waitsFor).toEqual({ code: "PROBING", nodes: [other.name] });
+    cluster.runFor(LASTING_MS);
+    expect(losses).toEqual([]);
+  });
+
+  test("a member relays it to a DC that does not hear the node", () => {
+    const cuts = [
+      [0, 2],
+      [2, 0],
+    ] as const;
+    const { cluster, dc, other, statusOn, losses } = withWaitingNode({ cuts });
+    cluster.runFor(LASTING_MS);
+    expect(dcOf(cluster)).toBe(dc);
+    expect(statusOn(dc).nodes.find(({ name }) => name === other.name)?.why).toMatchObject({
+      code: "WAITING",
+      isIdle: true,
+    });
+    expect(losses).toEqual([]);
+  });
+
+  test("it is void once the node has been admitted, however late it is relayed", () => {
+    const site = linkScenario({ nodes: 5, witness: "other", policy: "freeze" });
+    const { cluster, cut, mend, owners, losses } = site;
+    const [dc, server, third, fourth, witness] = site.hosts;
+    const rest = [dc, third, fourth];
+    site.shutDown(server);
+    cut(server, rest);
+    site.boot(server);
+    cluster.runFor(10_000);
+    // Only the witness has the report, and it misses the admission.
+    cut(witness, [server, ...rest]);
+    mend(server, rest);
+    expect(cluster.runUntil(() => owners()[0] === server.name, 60_000)).toBe(true);
+    cluster.runFor(5_000);
+    cut(server, rest);
+    mend(witness, rest);
+    expect(cluster.runUntil(() => ![undefined, server.name].includes(owners()[0]), 30_000)).toBe(
+      true,
+    );
+    expect(losses.filter((name) => name !== witness.name)).toEqual([server.name]);
+  });
+});
+
+describe("a daemon that has not had quorum", () => {
+  test.each(["device", "watchdog"] as const)(
+    "starts nothing after all nodes have booted (%s)",
+    (fencing) => {
+      const site = linkScenario({ server: 0, witness: "none", policy: "ignore", fencing });
+      const { cluster, hosts, losses, starts } = site;
+      const [isolated, ...others] = hosts;
+      for (const host of hosts.toReversed()) site.shutDown(host);
+      starts.length = 0;
+      site.cut(isolated, others);
+      for (const host of hosts) site.boot(host);
+      cluster.runFor(2 * LASTING_MS);
+      expect(starts).toHaveLength(1);
+      expect(starts).not.toContain(isolated.name);
+      expect([[], [isolated.name]]).toContainEqual(losses);
+    },
+  );
+
+  test.each(POLICIES)("does not fence the serving node of a pair (%s)", (policy) => {
+    const site = linkScenario({ nodes: 2, server: 0, witness: "none", policy });
+    const { cluster, hosts, losses, starts } = site;
+    const [server, other] = hosts;
+    site.shutDown(other);
+    site.cut(other, [server]);
+    site.boot(other);
+    cluster.runFor(LASTING_MS);
+    expect({ losses, starts }).toEqual({ losses: [], starts: [] });
+    expect(site.owners()).toEqual([server.name]);
+  });
+});
+
+test("beside release 0.4, no node advertises seats or counts on a report", () => {
+  const { cluster, dc, statusOn } = withWaitingNode({}, { wrap: withPeersAt(4) });
+  expect(statusOn(dc).nodes.map(({ why }) => why?.code)).not.toContain("WAITING");
+  expect(cluster.trace.lines().filter((line) => line.includes("waiting-outside"))).toEqual([]);
+});
