@@ -92,9 +92,7 @@ export class LinkMatrix {
       const graceMs = this.#graceMs;
       if (state.counted || !this.#hasCome(now, state.since + DOUBT_SHARE * graceMs)) return;
       this.#doubted.add(key);
-      if (!this.#hasCome(now, state.since + graceMs)) return;
-      state.counted = true;
-      state.breaks += 1;
+      if (this.#hasCome(now, state.since + graceMs)) this.#countDoubted(now);
     } else if (this.#hasCome(now, state.heldUntil)) {
       state.counted = false;
       this.#doubted.delete(key);
@@ -102,6 +100,19 @@ export class LinkMatrix {
       if (state.breaks === 0 || this.#hasCome(now, state.heldUntil + MAX_HOLD_MS)) {
         this.#pairs.delete(key);
       }
+    }
+  }
+
+  /**
+   * Links that broke together are noticed up to an interval apart. They count together, since a decision on
+   * the first alone may exclude the wrong node.
+   */
+  #countDoubted(now: Instant): void {
+    for (const [key, { state }] of this.#pairs) {
+      if (state.counted || now < (state.since ?? now) + DOUBT_SHARE * this.#graceMs) continue;
+      this.#doubted.add(key);
+      state.counted = true;
+      state.breaks += 1;
     }
   }
 

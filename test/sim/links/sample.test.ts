@@ -12,8 +12,11 @@ test.each(sampleOf(CASES, 8, 1).map((each) => [describeCase(each), each] as cons
   },
 );
 
-/** Cases that once failed: a quorum of nodes that do not reach each other, and a hub that changed endlessly. */
-test.each([12071, 17657])("case %i", (id) => {
+test.each([
+  ["nodes that boot and do not reach each other form no quorum", 12071],
+  ["a hub that excludes itself does not change its mind endlessly", 17657],
+  ["links that break together are judged together", 17979],
+])("%s (case %i)", (_title, id) => {
   expect(tryLinks(CASES[id]).problems).toEqual([]);
 });
 
