@@ -13,6 +13,10 @@ test.each(sampleOf(CASES, 8, 1).map((each) => [describeCase(each), each] as cons
 );
 
 test.each([
+  ["a broken link between two data nodes causes no fencing loop", 2693],
+  ["a node that boots does not displace the server", 1214],
+  ["nodes that boot with `ignore` do not start a second owner", 2623],
+  ["one of two that boots with `ignore` does not fence the server", 281],
   ["nodes that boot and do not reach each other form no quorum", 12071],
   ["a hub that excludes itself does not change its mind endlessly", 17657],
   ["links that break together are judged together", 17979],
