@@ -23,6 +23,8 @@ export interface DrillKind {
   readonly operator?: true;
   /** The safety checker with random edits of the definition. */
   readonly edits?: true;
+  /** The safety checker with one lasting link fault per round, during which it judges availability. */
+  readonly lasting?: true;
   /** Nodes are fenced by their watchdogs instead of power switches. */
   readonly watchdog?: true;
   /** The nodes that run the previous release. */
@@ -51,6 +53,20 @@ export const SAFETY_KINDS: readonly DrillKind[] = [
   { ...SAFETY, name: "safety-arbiter", nodes: 2, arbiter: true, quorum: `arbiter: "${ARBITER}"` },
   { ...SAFETY, name: "safety-watchdog", nodes: 2, watchdog: true, quorum: "disk: KEYFILE.slots" },
   { ...SAFETY, name: "safety-mixed", nodes: 3, oldNodes: ["node1"] },
+];
+
+const LASTING = { lasting: true, fenced: true } as const;
+
+/** The profiles in which the safety checker judges availability. */
+export const LASTING_KINDS: readonly DrillKind[] = [
+  { ...LASTING, name: "lasting-witness", nodes: 3, witness: true },
+  { ...LASTING, name: "lasting-three", nodes: 3 },
+  { ...LASTING, name: "lasting-ignore", nodes: 3, noQuorumPolicy: "ignore" },
+  { ...LASTING, name: "lasting-five", nodes: 5, witness: true },
+  { ...LASTING, name: "lasting-two", nodes: 2, quorum: "two-node: true" },
+  { ...LASTING, name: "lasting-two-ignore", nodes: 2, noQuorumPolicy: "ignore" },
+  { ...LASTING, name: "lasting-arbiter", nodes: 2, arbiter: true, quorum: `arbiter: "${ARBITER}"` },
+  { ...LASTING, name: "lasting-watchdog", nodes: 3, watchdog: true },
 ];
 
 const OPERATOR = { operator: true, fenced: true } as const;
@@ -112,6 +128,7 @@ export const DRILL_KINDS: readonly DrillKind[] = [
   { name: "two-services", nodes: 2, fenced: false, services: true },
   { name: "three-services", nodes: 3, fenced: false, services: true },
   ...SAFETY_KINDS,
+  ...LASTING_KINDS,
   ...OPERATOR_KINDS,
   { name: "edits-two", nodes: 2, quorum: "two-node: true", fenced: true, edits: true },
   { name: "edits-three", nodes: 3, fenced: true, edits: true },

@@ -7,6 +7,7 @@ import { DrillCluster } from "./drill-cluster.ts";
 import { type Evidence, evidenceOf } from "./drill-evidence.ts";
 import type { DrillKind } from "./drill-kinds.ts";
 import { EditedCluster } from "./safety/edited-cluster.ts";
+import { LastingCluster } from "./safety/lasting-cluster.ts";
 import { OperatedCluster } from "./safety/operated-cluster.ts";
 import { SafetyCluster } from "./safety/safety-cluster.ts";
 import { ServiceCluster } from "./service-cluster.ts";
@@ -42,6 +43,8 @@ export interface DrilledRound {
 export interface Served {
   /** How long it took from the end of the fault, in milliseconds. */
   readonly served: number;
+  /** What happened while the fault lasted. */
+  readonly meanwhile?: string;
 }
 
 /** What came of the rounds of one cluster. */
@@ -82,14 +85,15 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
     await cluster.start();
     for (const { name, play } of cluster.rounds(options.rounds, new SeededRandom(seed))) {
       rounds.push(name);
-      const { served } = await play();
+      const { served, meanwhile } = await play();
       healMs.push(served);
       const found = cluster.findings?.() ?? { overlaps: [], twice: [] };
       const isNews =
         found.overlaps.length > overlapMs.length || found.twice.length > lockTakenMs.length;
       overlapMs = found.overlaps.map((overlap) => Math.round(overlap.ms));
       lockTakenMs = found.twice.map(({ ms }) => ms);
-      say(`  ${name}: served after ${Math.round(served)} ms${isNews ? "; ACTIVE TWICE" : ""}`);
+      const outcome = `${meanwhile ? `${meanwhile}; ` : ""}served after ${Math.round(served)} ms`;
+      say(`  ${name}: ${outcome}${isNews ? "; ACTIVE TWICE" : ""}`);
       if (kind.mayServeTwice === true) continue;
       for (const { nodes, ms } of found.overlaps) {
         if (!kind.fenced && ms <= UNFENCED_OVERLAP_MS) continue;
@@ -119,6 +123,7 @@ export async function runDrill(options: DrillOptions): Promise<DrillResult> {
 function clusterOf(kind: DrillKind, seed: number): DrilledCluster {
   if (kind.sites !== undefined) return new SiteCluster(kind);
   if (kind.edits) return new EditedCluster(kind, seed);
+  if (kind.lasting) return new LastingCluster(kind);
   if (kind.operator) return new OperatedCluster(kind, seed);
   if (kind.database !== undefined) return new DatabaseCluster(kind);
   if (kind.safety) return new SafetyCluster(kind);

@@ -20,6 +20,8 @@ overlapping faults of networks, processes, power, disks and fence devices per ro
 have two writers or lose an acknowledged change. Kinds named postgresql-*, redis-*, mariadb-* and
 mysql-* run the shipped examples, with a DBA's work and two faults per round. They must keep every
 confirmed write and restore every copy. mysql-* needs the directory of mysqld in MYSQL_BIN.
+In kinds named lasting-*, a round is a link fault that lasts while nodes boot or daemons restart.
+Service must resume in time and then stay where it is, and no node may lose power twice.
 In kinds named sites-*, a round is the loss and return of a site, a link or a node; they need BIND.
 In kinds named operator-*, a round is an outage in which an operator follows the advice of status.
 In kinds named edits-*, a round is a random edit of the definition.
@@ -27,10 +29,10 @@ In kinds named edits-*, a round is a random edit of the definition.
 --events N   instead, at least so many of the operator's events, half of them on two nodes;
              or of the DBA's, with the --kind of a database
 --jobs N     so many clusters at a time (1)
---released   all nodes of safety-*, operator-* and edits-* run the previous release
+--released   all nodes of safety-*, lasting-*, operator-* and edits-* run the previous release
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind, or of a family: safety, operator, edits, sites, or a database
+--kind NAME  only clusters of that kind, or of a family: safety, lasting, operator, edits, sites, or a database
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 kinds: ${DRILL_KINDS.map((kind) => kind.name).join(" ")}
@@ -84,6 +86,7 @@ function selectedKinds(): DrillKind[] {
     kind.database ??
     (kind.sites && "sites") ??
     (kind.safety && "safety") ??
+    (kind.lasting && "lasting") ??
     (kind.operator && "operator") ??
     (kind.edits && "edits");
   const kinds = DRILL_KINDS.filter(
@@ -95,7 +98,7 @@ function selectedKinds(): DrillKind[] {
     .filter((kind) => kind.database !== "mysql" || process.env["MYSQL_BIN"] !== undefined);
   if (!values.released) return kinds;
   return kinds
-    .filter((kind) => kind.safety || kind.operator || kind.edits)
+    .filter((kind) => kind.safety || kind.lasting || kind.operator || kind.edits)
     .map((kind) => ({ ...kind, oldNodes: nodeNames(kind) }));
 }
 

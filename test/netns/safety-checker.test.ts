@@ -3,7 +3,8 @@ import { SeededRandom } from "../../src/core/random.ts";
 import { pidsIn } from "../../src/tools/lab/lab-commands.ts";
 import { runDrill } from "../drills/drill.ts";
 import { showEvidence } from "../drills/drill-evidence.ts";
-import { OPERATOR_KINDS, SAFETY_KINDS } from "../drills/drill-kinds.ts";
+import { LASTING_KINDS, OPERATOR_KINDS, SAFETY_KINDS } from "../drills/drill-kinds.ts";
+import { LastingCluster } from "../drills/safety/lasting-cluster.ts";
 import { MachineRoom } from "../drills/safety/machine-room.ts";
 import { OperatedCluster } from "../drills/safety/operated-cluster.ts";
 import { SafetyCluster } from "../drills/safety/safety-cluster.ts";
@@ -42,6 +43,14 @@ describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () 
         "operations checked for order",
       ]),
     );
+  });
+
+  test("service resumes while its holder is isolated, after one fencing and one move", async () => {
+    const cluster = new LastingCluster(LASTING_KINDS[0]!);
+    onTestFinished(() => cluster.close());
+    await cluster.start();
+    const isolation = { name: "isolation", target: "holder", event: "none", seed: 1 } as const;
+    expect((await cluster.play(isolation)).meanwhile).toMatch(/^fencings 1, moves 1,/);
   });
 
   async function started(options = {}) {

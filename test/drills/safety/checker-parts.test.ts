@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../../src/config/load-definition.ts";
 import { SeededRandom } from "../../../src/core/random.ts";
-import { OPERATOR_KINDS, SAFETY_KINDS } from "../drill-kinds.ts";
-import { findSecondWriter, parseLedger } from "./ledger.ts";
+import { LASTING_KINDS, OPERATOR_KINDS, SAFETY_KINDS } from "../drill-kinds.ts";
+import { findSecondWriter, movesIn, parseLedger } from "./ledger.ts";
 import { isPaged, lastingOutages } from "./pager.ts";
 import { RememberedSetting } from "./remembered-setting.ts";
 import { safetyDefinition } from "./safety-definition.ts";
@@ -20,6 +20,10 @@ test("a single write after the successor's first one is a second writer", () => 
   expect(findSecondWriter(ledger("node1 7", "node2 8", "node1 7"))).toBe(
     "node1 and node2 at 1970-01-01T00:00:02.250Z",
   );
+});
+
+test("a change of the node is a move, and a restart on the same node is not", () => {
+  expect(movesIn(ledger("node1 7", "node1 8", "node2 9", "node2 9", "node1 10"))).toBe(2);
 });
 
 test("an acknowledged change excludes the earlier value, and a failed one allows both", () => {
@@ -45,10 +49,13 @@ test("a seed determines the rounds, and every fault is timed to hit every operat
   expect(pairs.size).toBe(3 * Object.keys(FAULTS).length);
 });
 
-test.each([...SAFETY_KINDS, ...OPERATOR_KINDS])("the definition of $name is valid", (kind) => {
-  const { diagnostics } = loadDefinition(safetyDefinition(kind, "/srv/lab", "0"));
-  expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
-});
+test.each([...SAFETY_KINDS, ...LASTING_KINDS, ...OPERATOR_KINDS])(
+  "the definition of $name is valid",
+  (kind) => {
+    const { diagnostics } = loadDefinition(safetyDefinition(kind, "/srv/lab", "0"));
+    expect(diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+  },
+);
 
 test.each([
   ["", false],

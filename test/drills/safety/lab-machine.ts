@@ -93,6 +93,16 @@ export class Machine {
     if (this.daemonHolds === 0 && !this.isDaemonStopped) this.node.start(this.program);
   }
 
+  /** Stops the daemon cleanly and powers off. The machine boots when the returned function is called. */
+  async shutDown(): Promise<() => void> {
+    this.outages++;
+    await this.node.stop();
+    this.halt();
+    return () => {
+      this.outages--;
+    };
+  }
+
   /** Ends all processes, and discards memory and unsynced writes. */
   halt(): void {
     if (!this.isUp) return;

@@ -1,3 +1,6 @@
+/** A service writes every 20 ms. On a busy host, its last write may still be this old. */
+export const FRESH_MS = 2_000;
+
 /** One write of the ledger agent's service. */
 export interface LedgerEntry {
   /** Milliseconds since the epoch. */
@@ -29,4 +32,26 @@ export function findSecondWriter(entries: readonly LedgerEntry[]): string | unde
     replaced.add(previous.writer);
   }
   return undefined;
+}
+
+/** The time from a writer's first write to its last. */
+export interface WriterRun {
+  readonly node: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Joins the consecutive writes of each writer. */
+export function runsIn(entries: readonly LedgerEntry[]): WriterRun[] {
+  const runs: WriterRun[] = [];
+  for (const [index, { at, node, writer }] of entries.entries()) {
+    const continued = entries[index - 1]?.writer === writer ? runs.pop() : undefined;
+    runs.push({ node, from: continued?.from ?? at, to: at });
+  }
+  return runs;
+}
+
+/** How often the service has changed its node. */
+export function movesIn(entries: readonly LedgerEntry[]): number {
+  return entries.filter(({ node }, index) => index > 0 && entries[index - 1]!.node !== node).length;
 }

@@ -26,6 +26,12 @@ const SWITCHING_MS = 300;
  */
 export type DeviceMode = "works" | "fails" | "missing" | "hangs" | "ignores" | "lies";
 
+/** A fence device or a watchdog has cut the power of a running machine. */
+export interface PowerLoss {
+  readonly node: string;
+  readonly at: number;
+}
+
 /** The machines of a checked cluster with their switch and fence devices, and a record of what happened to them. */
 export class MachineRoom {
   readonly lab: Lab;
@@ -35,6 +41,7 @@ export class MachineRoom {
   readonly journal: string[] = [];
   readonly counts: Record<string, number> = {};
   readonly powerCuts: PowerCut[] = [];
+  readonly powerLosses: PowerLoss[] = [];
   deviceMode: DeviceMode;
   /** The time that a fence device takes to cut the power. */
   switchingMs = SWITCHING_MS;
@@ -93,8 +100,8 @@ export class MachineRoom {
     this.journal.push(`${new Date().toISOString()} ${text}`);
   }
 
-  count(name: string): void {
-    this.counts[name] = (this.counts[name] ?? 0) + 1;
+  count(name: string, amount = 1): void {
+    this.counts[name] = (this.counts[name] ?? 0) + amount;
   }
 
   /** Replaces the cuts of one fault. Those of overlapping faults stay. */
@@ -168,9 +175,10 @@ export class MachineRoom {
   /** A fencing is needless if the machine runs and has been free of faults for a whole grace period. */
   #fence(victim: Machine): void {
     this.count("fencings");
-    // The operators do not mark machines as faulty.
+    if (victim.isUp) this.powerLosses.push({ node: victim.name, at: Date.now() });
+    // Only overlapping faults mark machines as faulty.
     if (
-      !(this.#kind.operator || this.#kind.edits) &&
+      !(this.#kind.operator || this.#kind.edits || this.#kind.lasting) &&
       victim.isUp &&
       Date.now() > (this.#faultyUntil.get(victim) ?? 0) + GRACE_MS
     ) {

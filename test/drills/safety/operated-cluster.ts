@@ -18,9 +18,9 @@ import type { DrilledCluster, DrilledRound, Served } from "../drill.ts";
 import type { Evidence } from "../drill-evidence.ts";
 import type { DrillKind } from "../drill-kinds.ts";
 import { LabSite } from "./lab-site.ts";
-import { findSecondWriter } from "./ledger.ts";
 import { MachineRoom } from "./machine-room.ts";
-import { hasOrders, safetyDefinition, WRITERS } from "./safety-definition.ts";
+import { checkWriters } from "./recovery.ts";
+import { hasOrders, safetyDefinition } from "./safety-definition.ts";
 
 /** The records keep every violation. Reading them during an outage only ends a failed run sooner. */
 const JUDGE_INTERVAL_MS = 10_000;
@@ -106,10 +106,7 @@ export class OperatedCluster implements DrilledCluster {
   }
 
   #judge(): void {
-    for (const name of WRITERS) {
-      const writers = findSecondWriter(this.#room.ledger(name));
-      if (writers !== undefined) throw new Error(`two writers of ${name}: ${writers}`);
-    }
+    checkWriters(this.#room);
     const mutual = findMutualFencing(this.#room.powerCuts);
     if (mutual !== undefined) throw new Error(mutual);
     if (hasOrders(this.#kind)) this.#judgeOrders();

@@ -28,10 +28,7 @@ export async function awaitRecovery(room: MachineRoom, operator: Operator): Prom
   let statusReadAt = begun;
   for (;;) {
     const outcome = await observe(room);
-    for (const name of WRITERS) {
-      const writers = findSecondWriter(room.ledger(name));
-      if (writers !== undefined) throw new Error(`two writers of ${name}: ${writers}`);
-    }
+    checkWriters(room);
     if (typeof outcome !== "string") return outcome;
     if (Date.now() - begun > RECOVERY_MS) throw new Error(`no recovery: ${outcome}`);
     if (Date.now() - statusReadAt > PATIENCE_MS) {
@@ -39,6 +36,14 @@ export async function awaitRecovery(room: MachineRoom, operator: Operator): Prom
       await followAdvice(room, operator);
     }
     await sleep(outcome.includes("--check") ? 2_000 : 500);
+  }
+}
+
+/** Throws if there ever were two writers. */
+export function checkWriters(room: MachineRoom): void {
+  for (const name of WRITERS) {
+    const writers = findSecondWriter(room.ledger(name));
+    if (writers !== undefined) throw new Error(`two writers of ${name}: ${writers}`);
   }
 }
 

@@ -7,6 +7,7 @@ import type { Evidence } from "../drill-evidence.ts";
 import type { DrillKind } from "../drill-kinds.ts";
 import type { Machine } from "./lab-machine.ts";
 import { FIRST_SETTINGS, Operator } from "./lab-operator.ts";
+import { movesIn } from "./ledger.ts";
 import { MachineRoom } from "./machine-room.ts";
 import { isPaged, lastingOutages } from "./pager.ts";
 import { awaitRecovery } from "./recovery.ts";
@@ -103,6 +104,7 @@ export class SafetyCluster implements DrilledCluster {
   }
 
   close(): void {
+    this.#room.count("moves of db", movesIn(this.#room.ledger("db")));
     this.#room.close();
   }
 

@@ -16,22 +16,27 @@ export function nodeNames({ nodes }: DrillKind): string[] {
   return Array.from({ length: nodes }, (_, i) => `node${i + 1}`);
 }
 
+export function witnessOf(kind: DrillKind): string | undefined {
+  return kind.witness && nodeNames(kind).at(-1);
+}
+
 /** The definition of a checked cluster. `lab` is the directory that all nodes share. */
 export function safetyDefinition(kind: DrillKind, lab: string, revision: string): string {
-  const names = nodeNames(kind);
   const properties = [
     `fencing-timeout: ${kind.operator ? 30 : 10}s`,
     "fencing-loop-limit: 0",
     `grace-period: ${GRACE_MS}ms`,
     ...(kind.watchdog ? [`fencing-watchdog-timeout: ${2 * WATCHDOG_RESET_MS}ms`] : []),
+    ...(kind.noQuorumPolicy ? [`no-quorum-policy: ${kind.noQuorumPolicy}`] : []),
   ];
+  const stickiness = kind.lasting ? ", resource-stickiness: 100" : "";
   return `# revision ${revision}
 cluster: checked
-nodes: { ${names.map((name, i) => `${name}: 10.77.0.${i + 1}`).join(", ")} }
+${nodesSection(kind)}
 messaging: { key-file: ${lab}/key, advert-interval: 200ms }
 quorum: { ${kind.quorum?.replace("KEYFILE", `${lab}/key`) ?? ""} }
 properties: { ${properties.join(", ")} }
-defaults: { resource: { failure-timeout: 5s }, operation: { timeout: 10s } }
+defaults: { resource: { failure-timeout: 5s${stickiness} }, operation: { timeout: 10s } }
 alerts: { page: { command: 'echo "$(date +%s%3N) $CRM_alert_task:$CRM_alert_rc" >>${lab}/pages', on: incidents } }
 resources:
   db: { agent: ocf:paceline:ledger, params: { lab: ${lab} }, operations: { monitor: { interval: 3s } } }
@@ -45,8 +50,23 @@ resources:
       - { name: monitor, interval: 3s, role: Promoted }
       - { name: monitor, interval: 5s, role: Unpromoted }
   replicas: { clone: replica, meta: { promotable: true } }
-${hasOrders(kind) ? orderedPart(lab) : ""}${kind.watchdog ? "" : fencingSection(kind, lab)}`;
+${hasOrders(kind) ? orderedPart(lab) : ""}${kind.lasting ? ON_ONE_NODE : ""}${kind.watchdog ? "" : fencingSection(kind, lab)}`;
 }
+
+export function nodesSection(kind: DrillKind): string {
+  const nodes = nodeNames(kind).map((name, i) => {
+    const address = `10.77.0.${i + 1}`;
+    return `${name}: ${name === witnessOf(kind) ? `{ addresses: [${address}], role: witness }` : address}`;
+  });
+  return `nodes: { ${nodes.join(", ")} }`;
+}
+
+/** With all writers on one node, it is clear which side of a broken link serves. */
+const ON_ONE_NODE = `constraints:
+  colocation:
+    - { resource: shop, with: "replicas:Promoted" }
+    - { resource: job, with: "replicas:Promoted" }
+`;
 
 /** A DC of release 0.3 is known to violate orders, so clusters with that release have none. */
 export function hasOrders({ operator, oldNodes }: DrillKind): boolean {

@@ -1,0 +1,49 @@
+import type { DrillKind } from "../drill-kinds.ts";
+import type { BrokenLink } from "./lasting-rounds.ts";
+import { nodeNames, witnessOf } from "./safety-definition.ts";
+
+/** The promise of `guarantees.md`: the time within which service resumes. */
+const RESUMES_MS = { device: 20_000, watchdog: 30_000 };
+
+/** The additional wait before a node that has not been seen since the start is fenced. */
+const STARTUP_MS = 20_000;
+
+/** What a cluster owes after a link has failed, a node has booted or a daemon has restarted. */
+export interface AvailabilityPromise {
+  /** After this time, nothing starts and no node loses power. */
+  readonly boundMs: number;
+  /** `continues` excludes any interruption. With `may-wait`, only the rules for power apply. */
+  readonly service: "continues" | "resumes" | "may-wait";
+}
+
+/**
+ * Derives the promise from the real state of the links. `holder` is the node that serves; there is none if all
+ * nodes boot. Every node must have power, and reach the fence devices and the tie-breaker.
+ */
+export function promiseFor(
+  kind: DrillKind,
+  broken: readonly BrokenLink[],
+  holder: string | undefined,
+): AvailabilityPromise {
+  const allBoot = holder === undefined;
+  const boundMs = RESUMES_MS[kind.watchdog ? "watchdog" : "device"] + (allBoot ? STARTUP_MS : 0);
+  // The node that serves wins the split of a pair, but one of two nodes waits for its peer after a boot.
+  if (kind.nodes === 2) return { boundMs, service: allBoot ? "may-wait" : "continues" };
+  const sides = quorateSides(kind, broken);
+  if (sides.length === 0) return { boundMs, service: "may-wait" };
+  const keepsQuorum = !allBoot && sides.some((side) => side.includes(holder));
+  return { boundMs, service: keepsQuorum ? "continues" : "resumes" };
+}
+
+/** The sets of nodes that all reach each other, have a majority, and include a data node. */
+function quorateSides(kind: DrillKind, broken: readonly BrokenLink[]): string[][] {
+  const names = nodeNames(kind);
+  return Array.from({ length: 2 ** names.length }, (_, mask) =>
+    names.filter((_name, index) => (mask >> index) & 1),
+  ).filter(
+    (side) =>
+      2 * side.length > names.length &&
+      side.some((name) => name !== witnessOf(kind)) &&
+      !broken.some((link) => link.every((name) => side.includes(name))),
+  );
+}
