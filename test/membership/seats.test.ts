@@ -1,11 +1,12 @@
 import { describe, expect, test } from "vitest";
+import type { HeardPeer } from "../../src/membership/link-matrix.ts";
 import { Seats } from "../../src/membership/seats.ts";
 
 const NAMES = ["a", "b", "c", "d", "e"];
 const SETTLE_MS = 500;
 
 /** `hears` and `seats` are strings of node names. */
-function peer(name: string, hears: string, seats?: string) {
+function peer(name: string, hears: string, seats?: string): HeardPeer {
   const mask = [...(seats ?? "")].reduce((sum, each) => sum + 2 ** NAMES.indexOf(each), 0);
   const advert = { seats: seats && mask.toString(16) };
   return { name, incarnation: 1, advert, decision: undefined, hears: new Set(hears) } as never;
@@ -18,12 +19,13 @@ function nodeA(support = "all") {
   seats.define(NAMES);
   return {
     seats,
-    admits: (peers, members = "") =>
+    admits: (peers: HeardPeer[], members = "") =>
       seats
         .admit(peers, ({ name }) => members.includes(name))
         .map(({ name }) => name)
         .join(""),
-    sees: (now: number, members, heard = members) => seats.update(now, members, heard, hasQuorum),
+    sees: (now: number, members: HeardPeer[], heard = members) =>
+      seats.update(now, members, heard, hasQuorum),
   };
 }
 

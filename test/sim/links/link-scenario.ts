@@ -16,6 +16,8 @@ export const TWO_SITES: LinkCase = {
   ],
 };
 
+type Hosts = [SimulatedHost, SimulatedHost, SimulatedHost, SimulatedHost, SimulatedHost];
+
 const BOOT_MS = 500;
 
 /** A running cluster for a scripted test. `hosts` are in the order of the pattern: the DC first, then the server. */
@@ -40,7 +42,7 @@ export function linkScenario(
   const namesOf = (hosts: readonly SimulatedHost[]) => hosts.map(({ name }) => name);
   return {
     cluster,
-    hosts: site.names.map((name) => cluster.host(name)),
+    hosts: site.names.map((name) => cluster.host(name)) as Hosts,
     strike: site.strike,
     losses,
     starts,

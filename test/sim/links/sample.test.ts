@@ -4,6 +4,7 @@ import { linkPatterns } from "./link-patterns.ts";
 import { tryLinks } from "./link-trial.ts";
 
 const CASES = linkCases();
+const NAMES = Object.keys(FACTORS) as (keyof typeof FACTORS)[];
 
 test.each(sampleOf(CASES, 8, 1).map((each) => [describeCase(each), each] as const))(
   "%s",
@@ -21,7 +22,7 @@ test.each([
   ["a hub that excludes itself does not change its mind endlessly", 17657],
   ["links that break together are judged together", 17979],
 ])("%s (case %i)", (_title, id) => {
-  expect(tryLinks(CASES[id]).problems).toEqual([]);
+  expect(tryLinks(CASES[id]!).problems).toEqual([]);
 });
 
 test("the number of patterns is that of the graphs with one or two marked nodes, less the empty graph", () => {
@@ -46,7 +47,7 @@ test("each pattern meets each level of each factor", () => {
   for (const each of CASES) {
     const pattern = JSON.stringify([each.nodes, each.server, each.cuts]);
     const seen = met.get(pattern) ?? new Set();
-    for (const factor of Object.keys(FACTORS)) seen.add(`${factor} ${each[factor]}`);
+    for (const factor of NAMES) seen.add(`${factor} ${each[factor]}`);
     met.set(pattern, seen);
   }
   expect(met.size).toBe(linkPatterns().length);
@@ -55,9 +56,9 @@ test("each pattern meets each level of each factor", () => {
 
 test.each([2, 3, 4, 5])("with %i nodes, all pairs of levels occur", (size) => {
   const cases = CASES.filter(({ nodes }) => nodes === size);
-  for (const [a, first] of Object.entries(FACTORS))
-    for (const [b, second] of Object.entries(FACTORS).filter(([name]) => name > a))
+  for (const a of NAMES)
+    for (const b of NAMES.filter((name) => name > a))
       expect(new Set(cases.map((each) => `${each[a]} ${each[b]}`)).size, `${a}, ${b}`).toBe(
-        first.length * second.length,
+        FACTORS[a].length * FACTORS[b].length,
       );
 });

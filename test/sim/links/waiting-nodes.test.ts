@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { findProblems } from "../../../src/health/problems.ts";
 import { withPeersAt } from "../earlier-peers.ts";
+import type { SimulatedHost } from "../simulated-host.ts";
 import { dcOf } from "../small-cluster.ts";
 import { linkScenario, startByInit } from "./link-scenario.ts";
 
@@ -63,7 +64,8 @@ describe("a broken link between two data nodes", () => {
 
   test("status on both sides names the broken link", () => {
     const { dc, server, other, statusOn } = withWaitingNode();
-    const rowOf = (host, { name }) => statusOn(host).nodes.find((row) => row.name === name);
+    const rowOf = (host: SimulatedHost, { name }: SimulatedHost) =>
+      statusOn(host).nodes.find((row) => row.name === name);
     for (const host of [dc, server]) {
       expect(rowOf(host, other)).toMatchObject({
         state: "offline",
