@@ -14,7 +14,7 @@ import { endFencingAsCoordinator } from "./fencing/dc-handover.ts";
 import type { FencingState } from "./fencing/fencing-state.ts";
 import { expiredTraces } from "./host/agent-tracing.ts";
 import { releaseHeldUp } from "./leadership/leave-permission.ts";
-import type { LeaveSequence } from "./leadership/leave-sequence.ts";
+import type { Leadership } from "./leadership/node-leadership.ts";
 import type { LinkTable } from "./peers/link-table.ts";
 import type { Announcing } from "./planning/announcing.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
@@ -32,7 +32,7 @@ export function wantedCoordination(
   node: NodeFacts,
   links: LinkTable,
   listening: Listening,
-  leave: LeaveSequence,
+  { leave, attachment }: Leadership,
   executor: OrderExecutor,
 ): Coordination | undefined {
   const { view, election } = node;
@@ -44,7 +44,7 @@ export function wantedCoordination(
   }
   if (!listening.isOver) return undefined;
   if (actingOf(node, view) !== node.self) return undefined;
-  return { term: Math.max(election.term, executor.term), acting: true };
+  return { term: Math.max(election.term, executor.term, attachment.membersTerm), acting: true };
 }
 
 /**

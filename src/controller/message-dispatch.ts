@@ -91,6 +91,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       receiveDeviceCall(parts, from, message);
       break;
     case "ask-me":
+      parts.leadership.attachment.noteMember(message.term);
       collectAgain(node, coordinator.status, from);
       break;
     case "leaving":

@@ -348,7 +348,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     for (const name of lost) this.#dispatch("router", { kind: "node-lost", node: name });
     if (hasChanged) parts.reports.sharing.viewChanged(node.now, node.members());
     const { links, listening } = peers;
-    const wanted = wantedCoordination(node, links, listening, parts.leadership.leave, executor);
+    const wanted = wantedCoordination(node, links, listening, parts.leadership, executor);
     const facts = { wanted, lost: hasChanged ? lost : undefined };
     settleDcRole(node, activeDefinition, coordinator, fencing, facts);
     if (wanted?.acting === true) {

@@ -26,6 +26,8 @@ import {
 } from "./view-id.ts";
 import { viewNotes } from "./view-notes.ts";
 
+const NO_WAITS: Partial<QuorumQuestion> = { seenAll: true, awaited: undefined };
+
 type Departure = Pick<LostNode, "reason" | "lastHeard">;
 
 /**
@@ -338,14 +340,17 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#ownExclusions;
   }
 
-  /** Half of the votes are better than a minority: a tie-breaker or fencing may give them quorum. */
+  /**
+   * Half of the votes are better than a minority: a tie-breaker or fencing may give them quorum. The waits after a
+   * boot are ignored, because they depend on the present members.
+   */
   #shortfall(excluded: readonly string[]): number {
     if (this.#seats.support === "lacking") return 0;
     const rest = this.#nodes
       .map(({ name }) => name)
       .filter((name) => this.#matrix.isAlive(name) || this.#seats.reserved.has(name))
       .filter((name) => !excluded.includes(name));
-    const { quorate, evenSplit } = this.#quorumOf(new Set(rest));
+    const { quorate, evenSplit } = this.#quorumOf(new Set(rest), NO_WAITS);
     return quorate ? 0 : evenSplit ? 1 : 2;
   }
 
@@ -404,7 +409,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return this.#quorumOf(names);
   }
 
-  #quorumOf(names: ReadonlySet<string>): QuorumVerdict {
+  #quorumOf(names: ReadonlySet<string>, assumed: Partial<QuorumQuestion> = {}): QuorumVerdict {
     return judgeQuorum({
       settings: this.#settings,
       nodes: this.#nodes,
@@ -414,6 +419,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
       awaited: this.#awaited,
       dismissed: new Set(this.#dismissed.keys()),
       tieBreak: this.#tieBreak,
+      ...assumed,
     });
   }
 

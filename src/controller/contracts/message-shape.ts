@@ -90,7 +90,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   "back-soon": has({ forMs: isInteger }),
   "back-soon-noted": () => true,
   awaited: has({ node: isText, incarnation: isInteger, forMs: isNumber }),
-  "ask-me": () => true,
+  "ask-me": has({ term: optional(isInteger) }),
   leaving: has({ active: optional(listOf(has({ resource: isText, role: isText }))) }),
   definition: has({ version: isInteger, text: isText, epoch: optional(isText) }),
   failbacks: has({

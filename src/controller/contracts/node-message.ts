@@ -121,8 +121,8 @@ export type NodeMessage =
   | { readonly t: "clock"; readonly wall: number }
   /** Member to coordinator: the share of the usual work that the member's load allows. */
   | { readonly t: "load"; readonly part: number }
-  /** Member to coordinator: I am not reporting to you; collect my status. */
-  | { readonly t: "ask-me" }
+  /** Member to coordinator: I am not reporting to you; collect my status. It accepts no term below `term`. */
+  | { readonly t: "ask-me"; readonly term?: number }
   /**
    * Member to coordinator: a request to leave. With `active`, to all members: the sender is leaving
    * now, and these resources keep running. Earlier releases read both forms as the request.

@@ -28,6 +28,8 @@ interface Collected {
 /** Tracks a member's wait for its coordinator to collect its status. */
 export class CoordinatorLink {
   coordinator: string | undefined;
+  /** The highest term that a member has served. As an acting coordinator with a lower one, this node would be ignored. */
+  membersTerm = 0;
   remindAt: Instant | undefined;
   /** The coordinator that was logged last. */
   told: string | undefined;
@@ -36,6 +38,10 @@ export class CoordinatorLink {
    * too.
    */
   early: { readonly from: string; readonly by: Coordination } | undefined;
+
+  noteMember(term = 0): void {
+    this.membersTerm = Math.max(this.membersTerm, term);
+  }
 
   nextDeadline(): Instant | undefined {
     return this.remindAt;
@@ -114,7 +120,7 @@ function awaitCollection(
     attachment.remindAt = now + PATIENCE_MS;
   } else if (attachment.remindAt !== undefined && attachment.remindAt <= now) {
     attachment.remindAt = now + RESEND_MS;
-    node.send(leader, { t: "ask-me" });
+    node.send(leader, { t: "ask-me", term: executor.term });
   }
 }
 

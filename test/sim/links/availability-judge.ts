@@ -6,7 +6,7 @@ import { type LinkCluster, ownersOf, SERVICE } from "./link-cluster.ts";
 /** The promise of `guarantees.md` with default settings: the time within which service resumes. */
 const RESUMES_MS = { device: 20_000, watchdog: 30_000, none: 20_000 };
 
-/** The additional wait before a node that has not been seen since the start is fenced. */
+/** A DC that has just booted waits this long before it fences a node that it has never heard. */
 const STARTUP_MS: Millis = 20_000;
 
 /** A machine that a watchdog has reset boots for 20 s. Any loop shows within a boot and a grace period. */
@@ -68,9 +68,11 @@ export class AvailabilityJudge implements Checker {
     if (phase.resets !== undefined) this.#losses = [];
     this.#log = [];
     const present = [...running, ...(phase.boots ?? [])];
-    if (phase.resets !== undefined) awaitQuorum(site, present, phase.resets);
+    const others = running.filter((name) => name !== phase.resets);
+    const needsBoot = others.length < present.length && quorateSides(site, others).length === 0;
+    if (needsBoot && phase.resets !== undefined) awaitBoots(site, present);
     const begin = cluster.queue.now;
-    const boundMs = RESUMES_MS[settings.fencing] + (running.length === 0 ? STARTUP_MS : 0);
+    const boundMs = RESUMES_MS[settings.fencing] + (needsBoot ? STARTUP_MS : 0);
     cluster.runFor(boundMs + QUIET_MS[settings.fencing]);
     const problems = this.#powerProblems();
     if (!isPromised(site, present, phase, owner?.name)) return problems;
@@ -107,16 +109,20 @@ export class AvailabilityJudge implements Checker {
     const isFailback =
       after === site.preferred && [...(phase.boots ?? []), phase.resets].includes(after);
     const harm = this.#log.filter(({ node }) => node === before);
-    if (isFailback && harm.length === 1 && harm[0]!.what === "stops the service") return [];
+    // With two owners accepted, a second copy starts at once, and either may remain.
+    const { policy, fencing } = site.settings;
+    const isReplaced =
+      policy === "ignore" &&
+      fencing === "none" &&
+      this.#log.some(({ node, at }) => node === after && at < (harm[0]?.at ?? 0));
+    if ((isFailback || isReplaced) && harm.length === 1 && harm[0]!.what === "stops the service")
+      return [];
     return harm.map(({ what }) => `${before} ${what}, although its side has quorum`);
   }
 }
 
 /** If the others need the node that was reset, the bound counts from when all run again. */
-function awaitQuorum(site: LinkCluster, present: readonly string[], reset: string): void {
-  const others = present.filter((name) => name !== reset);
-  if (quorateSides(site, others).length > 0) return;
-  const { cluster } = site;
+function awaitBoots({ cluster }: LinkCluster, present: readonly string[]): void {
   const runs = (name: string) => cluster.host(name).daemon !== undefined;
   // Meanwhile the others may be reset by their watchdogs, or power themselves off.
   cluster.runUntil(() => present.every(runs), QUIET_MS.watchdog);

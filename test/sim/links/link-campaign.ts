@@ -19,7 +19,7 @@ export function runLinkCampaign(cases: readonly LinkCase[], print: Print): numbe
   for (const each of cases) {
     const { problems, wasPromised, slowestMs } = tryLinks(each);
     if (wasPromised) promised++;
-    const kind = `${each.fencing}${each.event === "boot-all" ? " after a boot of all nodes" : ""}`;
+    const kind = `${each.fencing}, event ${each.event}`;
     if (problems.length === 0) slowest.set(kind, Math.max(slowest.get(kind) ?? 0, slowestMs));
     else print(`FAILED ${describeCase(each)}: ${problems.slice(0, 3).join("; ")}`);
     if (problems.length > 0) failed++;

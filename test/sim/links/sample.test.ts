@@ -21,6 +21,8 @@ test.each([
   ["nodes that boot and do not reach each other form no quorum", 12071],
   ["a hub that excludes itself does not change its mind endlessly", 17657],
   ["links that break together are judged together", 17979],
+  ["a hub that waits after a boot still chooses the side with quorum", 8394],
+  ["a side without quorum has members that have served a later term", 18397],
 ])("%s (case %i)", (_title, id) => {
   expect(tryLinks(CASES[id]!).problems).toEqual([]);
 });
