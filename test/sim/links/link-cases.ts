@@ -24,6 +24,8 @@ export interface LinkCase extends LinkPattern, Levels {
   /** The number of the node that boots, is reset or restarts its daemon. */
   readonly subject: number;
   readonly intervalMs: number;
+  /** For scripted tests: further lines under `resources`. */
+  readonly moreResources?: string;
 }
 
 /** Each pattern runs once for each level of the largest factor. */

@@ -88,7 +88,7 @@ quorum: { ${settings.hasArbiter ? "arbiter: 10.77.0.99" : ""} }
 properties: { no-quorum-policy: ${settings.policy}, ${fencing[settings.fencing]} }
 resources:
   ${SERVICE}: { ${agent}, prefer: [${names[each.server]}] }
-${each.service === "replicated" ? replicas : ""}${
+${each.moreResources ?? ""}${each.service === "replicated" ? replicas : ""}${
   settings.fencing === "device" ? `fencing:\n  devices:\n${powerControllers(names)}` : ""
 }`;
 }

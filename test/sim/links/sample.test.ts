@@ -23,6 +23,7 @@ test.each([
   ["links that break together are judged together", 17979],
   ["a hub that waits after a boot still chooses the side with quorum", 8394],
   ["a side without quorum has members that have served a later term", 18397],
+  ["half of the nodes fence the others only once", 4573],
 ])("%s (case %i)", (_title, id) => {
   expect(tryLinks(CASES[id]!).problems).toEqual([]);
 });

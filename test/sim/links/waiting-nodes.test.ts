@@ -83,18 +83,20 @@ describe("a broken link between two data nodes", () => {
     expect(problems).not.toMatch(/fence/);
   });
 
-  test.each([1, 2, 3, 4])(
-    "a node that returns after a long time blames nobody for the silence (seed %i)",
-    (id) => {
-      const { cluster, hosts, cut, statusOn } = linkScenario({ id, nodes: 5, witness: "other" });
-      const witness = hosts[4];
-      cut(witness, [hosts[1]]);
-      cluster.runFor(40_000);
-      cluster.network.healAll();
-      cluster.runFor(20_000);
-      expect(statusOn(witness).warnings.map(({ code }) => code)).not.toContain("NODE_FLAPPING");
-    },
-  );
+  test("a node that returns after a long time blames nobody for the silence", () => {
+    const { cluster, hosts, cut, statusOn } = linkScenario({
+      nodes: 5,
+      witness: "other",
+      service: "replicated",
+    });
+    const witness = hosts[4];
+    cut(witness, [hosts[1]]);
+    cluster.runFor(40_000);
+    cluster.network.healAll();
+    cluster.runFor(20_000);
+    expect(dcOf(cluster)).toBe(witness);
+    expect(statusOn(witness).warnings.map(({ code }) => code)).not.toContain("NODE_FLAPPING");
+  });
 
   test("the waiting node takes over once the member that it cannot reach is gone", () => {
     const { cluster, server, other, owners, losses } = withWaitingNode();
@@ -169,6 +171,25 @@ describe("the report of a waiting node", () => {
     expect(losses).toEqual([]);
   });
 
+  test("nothing starts on the node until its admission is committed", () => {
+    const { cluster, hosts, shutDown, strike, boot, owners } = linkScenario();
+    const [dc, preferred] = hosts;
+    shutDown(preferred);
+    strike();
+    boot(preferred);
+    cluster.runFor(10_000);
+    for (const { disk } of hosts) disk.latencyMin = 300;
+    cluster.network.healAll();
+    expect(cluster.runUntil(() => owners()[0] === preferred.name, 20_000, 1)).toBe(true);
+    expect(cluster.observe(dc)?.cib?.attributes).toContainEqual(
+      expect.objectContaining({
+        node: preferred.name,
+        name: "#fencing-admitted",
+        value: `${preferred.incarnation} 1`,
+      }),
+    );
+  });
+
   test("it is void once the node has been admitted, however late it is relayed", () => {
     const site = linkScenario({ nodes: 5, witness: "other", policy: "freeze" });
     const { cluster, cut, mend, owners, losses } = site;
@@ -193,6 +214,38 @@ describe("the report of a waiting node", () => {
 });
 
 describe("a daemon that has not had quorum", () => {
+  const moreResources =
+    "  r2: { agent: dummy, meta: { requires: nothing, harmless-twice: true } }\n";
+
+  test("with `ignore`, starts only what requires no fencing, and fences nobody", () => {
+    const site = linkScenario({
+      nodes: 4,
+      server: 0,
+      witness: "none",
+      policy: "ignore",
+      moreResources,
+    });
+    const { cluster, hosts, losses, starts } = site;
+    for (const host of hosts.toReversed()) site.shutDown(host);
+    starts.length = 0;
+    for (const host of hosts.slice(0, 2)) site.boot(host);
+    for (const host of hosts.slice(2)) site.cut(host, hosts.slice(0, 2));
+    for (const host of hosts.slice(2)) site.boot(host);
+    cluster.runFor(LASTING_MS);
+    expect({ losses, starts }).toEqual({ losses: [], starts: [] });
+    expect(hosts.some(({ world }) => world.active().has("r2"))).toBe(true);
+  });
+
+  test("with `ignore`, does not act on its records of who has left", () => {
+    const site = linkScenario({ server: 0, witness: "none", policy: "ignore", moreResources });
+    const [last, ...others] = site.hosts;
+    for (const host of [...others, last]) site.shutDown(host);
+    site.starts.length = 0;
+    site.boot(last);
+    site.cluster.runFor(LASTING_MS);
+    expect(site.starts).toEqual([]);
+  });
+
   test.each(["device", "watchdog"] as const)(
     "starts nothing after all nodes have booted (%s)",
     (fencing) => {
@@ -221,6 +274,14 @@ describe("a daemon that has not had quorum", () => {
     expect({ losses, starts }).toEqual({ losses: [], starts: [] });
     expect(site.owners()).toEqual([server.name]);
   });
+});
+
+test("a minority with `ignore` does not fence the majority", () => {
+  const site = linkScenario({ server: 0, witness: "none", policy: "ignore" });
+  const [server, ...others] = site.hosts;
+  site.cut(server, others);
+  site.cluster.runFor(LASTING_MS);
+  expect(site.losses).toEqual([server.name]);
 });
 
 test("beside release 0.4, no node advertises seats or counts on a report", () => {
