@@ -28,9 +28,9 @@ const DECIDED_WITHIN_INTERVALS = 20;
  *    added.
  * 4. An overlap is then rare for resources that stop as fast as they start. A slow stop, a hung
  *    node or a starved agent can still cause one; only fencing rules it out.
- * 5. There is no wait if the lost node keeps its resources anyway (`no-quorum-policy: freeze`, or
- *    `ignore` unless the tie-breaker refused it), if it runs nothing (a witness, or a node that
- *    left or was fenced), or if fencing is enabled.
+ * 5. There is no wait if the lost node runs nothing (a witness, or a node that left or was fenced),
+ *    or if fencing is enabled. If it keeps its resources anyway (`no-quorum-policy: freeze`, or
+ *    `ignore` unless the tie-breaker refused it), the wait lasts only while a member hears it.
  * 6. If a brief overlap is harmless (addresses), only rules 2 and 7 cause a wait, because there the
  *    overlap would not be brief.
  * 7. A newly started node knows nothing about peers that it has never heard. One may be restarting
@@ -106,14 +106,17 @@ export class Takeovers {
   }
 
   /**
-   * The nodes still awaited, sorted. `only` selects refused nodes, or the long waits of rules 2 and
-   * 7.
+   * The nodes still awaited, sorted. Those that a member hears always are. `only` restricts the others to
+   * refused nodes, to the long wait of rule 7, or to none.
    */
-  awaited(now: Instant, only: { readonly refused: boolean; readonly long: boolean }): string[] {
+  awaited(
+    now: Instant,
+    only: Readonly<Partial<Record<"refused" | "long" | "heard", boolean>>>,
+  ): string[] {
+    const isSelected = ({ isRefused, mayRestart }: LostOwner): boolean =>
+      !only.heard && (isRefused || !only.refused) && (mayRestart || !only.long);
     return [...this.#lost]
-      .filter(([, lost]) => lost.until > now)
-      .filter(([, lost]) => lost.isRefused || !only.refused)
-      .filter(([, lost]) => lost.isHeard || lost.mayRestart || !only.long)
+      .filter(([, lost]) => lost.until > now && (lost.isHeard || isSelected(lost)))
       .map(([name]) => name)
       .sort();
   }
@@ -198,15 +201,17 @@ export function nodesStillReleasing(
   const { now } = node;
   if (!givesTime(node)) return [];
   const { harmlessTwice, noQuorumPolicy } = node.definition.choices;
+  const only = { refused: noQuorumPolicy === "ignore", long: harmlessTwice };
   return takeovers
-    .awaited(now, { refused: noQuorumPolicy === "ignore", long: harmlessTwice })
+    .awaited(now, { ...only, heard: noQuorumPolicy === "freeze" })
     .filter((name) => mayRun(status, name));
 }
 
 /** Predicts the wait of rule 1 if a node were lost now. */
 export function releaseMs(node: NodeFacts): Millis {
   const { choices } = node.definition;
-  const isAwaited = !choices.harmlessTwice && choices.noQuorumPolicy !== "ignore";
+  const isAwaited =
+    !choices.harmlessTwice && !["ignore", "freeze"].includes(choices.noQuorumPolicy);
   return isAwaited && givesTime(node) ? releaseDelayMs(node.definition) : 0;
 }
 
@@ -215,8 +220,7 @@ function mayRun(status: CollectedStatus, name: string): boolean {
   return departure !== "left" && departure !== "fenced";
 }
 
-/** The part of rule 5 that depends on the definition. The wait applies only to a side with quorum. */
+/** The wait applies only to a side with quorum, and only without fencing. */
 function givesTime(node: NodeFacts): boolean {
-  const { fencingEnabled, noQuorumPolicy } = node.definition.choices;
-  return isQuorate(node) && !fencingEnabled && noQuorumPolicy !== "freeze";
+  return isQuorate(node) && !node.definition.choices.fencingEnabled;
 }

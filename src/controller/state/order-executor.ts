@@ -146,7 +146,9 @@ export class OrderExecutor {
 
   order(now: Instant, from: string, by: Coordination, order: NodeOrder): MemberOutput[] {
     const serves = this.#serves;
-    if (serves === undefined || serves.node !== from || by.term < this.#term) {
+    // A DC that has lost its quorum must collect the status again: this node may still have quorum.
+    const isDeposed = by.acting && serves?.by.acting === false;
+    if (serves === undefined || serves.node !== from || by.term < this.#term || isDeposed) {
       return [this.#stale(from, by), ...this.#refuse(from, by, order)];
     }
     switch (order.kind) {

@@ -109,14 +109,7 @@ export class AvailabilityJudge implements Checker {
     const isFailback =
       after === site.preferred && [...(phase.boots ?? []), phase.resets].includes(after);
     const harm = this.#log.filter(({ node }) => node === before);
-    // With two owners accepted, a second copy starts at once, and either may remain.
-    const { policy, fencing } = site.settings;
-    const isReplaced =
-      policy === "ignore" &&
-      fencing === "none" &&
-      this.#log.some(({ node, at }) => node === after && at < (harm[0]?.at ?? 0));
-    if ((isFailback || isReplaced) && harm.length === 1 && harm[0]!.what === "stops the service")
-      return [];
+    if (isFailback && harm.length === 1 && harm[0]!.what === "stops the service") return [];
     return harm.map(({ what }) => `${before} ${what}, although its side has quorum`);
   }
 }
