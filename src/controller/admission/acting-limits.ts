@@ -13,7 +13,8 @@ import type { CollectedStatus } from "../state/collected-status.ts";
  *    and the others may count it as off. It therefore starts nothing that requires fencing either, and gives no such
  *    order. The same applies to a node that has been waiting outside a quorate view.
  * 2. A side fences absent nodes only if that gives it quorum. Otherwise it would power off the nodes that serve, and
- *    could not take over. If it elects no DC after that, it does not try again. Where the quorum options ask for that fencing, `fenceForQuorum` does it, in turn.
+ *    could not take over. Half of the votes get one attempt, straight after the loss of their quorum.
+ *    Where the quorum options ask for that fencing, `fenceForQuorum` does it, in turn.
  */
 
 const STARTING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
@@ -53,7 +54,7 @@ export function withinLimits(
   if (!isActing(node) || !node.definition.choices.fencingEnabled) return plan;
   const barred = unadmitted(node, own, status);
   const { reason, breaker } = node.view?.quorum ?? {};
-  const gainsQuorum = reason === "even-split" && breaker === undefined && !own.hasFencedInVain;
+  const gainsQuorum = reason === "even-split" && breaker === undefined && own.mayFenceAsHalf;
   return withoutHeld(plan, (action) => {
     const { kind, operation, node: target = "" } = action;
     if (kind === "resource") return barred.includes(target) && needsAdmission(node, action);

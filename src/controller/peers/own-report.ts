@@ -21,8 +21,8 @@ export const PROBED = "#fencing-probed";
 export class OwnReport {
   /** Since this daemon started, its view has had a quorum that the other members saw too. */
   hasHadQuorum = false;
-  /** This side has gained quorum by fencing, but no DC has come of it. */
-  hasFencedInVain = false;
+  /** Since its last DC, this node has neither been in a minority, nor fenced its way to a quorum without a DC. */
+  mayFenceAsHalf = false;
   #isAdmitted = false;
   #report: OutsideReport = { state: "probing", serial: 0 };
   #isPublished = false;
@@ -57,14 +57,16 @@ export class OwnReport {
     }
     this.#isPublished = false;
     this.#isAdmitted = true;
-    this.hasFencedInVain = false;
+    this.mayFenceAsHalf = true;
     this.#report = { ...this.#report, state: "active" };
   }
 
   reconcile(node: ThisNode, membership: Membership, executor: OrderExecutor): void {
     this.hasHadQuorum ||= isQuorate(node) && (this.#isAdmitted || peersAgree(node, membership));
     if (!node.definition.choices.fencingEnabled) return;
-    this.hasFencedInVain ||= node.view?.quorum.reason === "others-dismissed" && !executor.servesDc;
+    const reason = node.view?.quorum.reason;
+    if (reason === "minority" || (reason === "others-dismissed" && !executor.servesDc))
+      this.mayFenceAsHalf = false;
     if (this.#isAdmitted && node.view?.isWaiting && !executor.servesDc) this.#isAdmitted = false;
     if (this.#isAdmitted) return;
     if (!this.#isPublished) publish(node, UNADMITTED, "true");

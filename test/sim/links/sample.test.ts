@@ -24,6 +24,7 @@ test.each([
   ["a hub that waits after a boot still chooses the side with quorum", 8394],
   ["a side without quorum has members that have served a later term", 18397],
   ["half of the nodes fence the others only once", 4573],
+  ["a half that was a minority before fences nobody", 15718],
   ["with `freeze`, nothing is taken from a node that a member hears", 6915],
   ["with `ignore`, nothing is taken from a node that a member hears", 18189],
   ["a node with quorum does not obey a DC that has lost its own", 18621],

@@ -284,6 +284,13 @@ test("a minority with `ignore` does not fence the majority", () => {
   expect(site.losses).toEqual([server.name]);
 });
 
+test("half of four nodes with `ignore` fence the other half and take over", () => {
+  const { cluster, hosts, owners } = linkScenario({ nodes: 4, witness: "none", policy: "ignore" });
+  const [, server, , last] = hosts;
+  for (const host of [server, last]) host.powerOff();
+  expect(cluster.runUntil(() => owners().length > 0, 20_000)).toBe(true);
+});
+
 test("beside release 0.4, no node advertises seats or counts on a report", () => {
   const { cluster, dc, statusOn } = withWaitingNode({}, { wrap: withPeersAt(4) });
   expect(statusOn(dc).nodes.map(({ why }) => why?.code)).not.toContain("WAITING");
