@@ -66,6 +66,9 @@ export class BootedContainer {
     writeFileSync(join(this.root, "etc/hostname"), `${this.name}\n`);
     const enabled = join(this.root, "etc/systemd/system/multi-user.target.wants");
     if (this.#options.isBare) rmSync(enabled, { recursive: true, force: true });
+    // The host has pcs for other tests. Its daemon sometimes hangs in its stop, which delays a poweroff by minutes.
+    for (const unit of ["pcsd.service", "pcsd-ruby.service"])
+      rmSync(join(enabled, unit), { force: true });
   }
 
   async powerOn(): Promise<void> {
