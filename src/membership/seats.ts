@@ -102,9 +102,7 @@ export class Seats {
 
   /** Rules 2 to 4: the peers that may be members. `isMember` says which of them already are. */
   admit(peers: readonly HeardPeer[], isMember: (peer: HeardPeer) => boolean): readonly HeardPeer[] {
-    if (this.#held !== undefined) {
-      return this.#withNewcomers(peers, (peer) => isMember(peer) || this.reserved.has(peer.name));
-    }
+    if (this.#held !== undefined) return this.#withNewcomers(peers, isMember);
     const willing = peers.filter((peer) => this.of(peer)?.has(this.#self) ?? true);
     const offered = [...new Set(willing.flatMap((peer) => this.of(peer) ?? []))];
     if (offered.length > 0)
@@ -114,8 +112,9 @@ export class Seats {
 
   #withNewcomers(
     peers: readonly HeardPeer[],
-    hasSeat: (peer: HeardPeer) => boolean,
+    isInside: (peer: HeardPeer) => boolean,
   ): readonly HeardPeer[] {
+    const hasSeat = (peer: HeardPeer): boolean => isInside(peer) || this.reserved.has(peer.name);
     const admitted = peers.filter(hasSeat);
     if (admitted.length === peers.length) return peers;
     // A newcomer's contact with a restarting member cannot be known.

@@ -93,6 +93,12 @@ describe("admission", () => {
     expect(admits([B, peer("c", "a")], "b")).toBe("bc");
   });
 
+  test("of a restarting member needs no holder", () => {
+    const { seats, admits } = nodeA();
+    seats.reserved = new Set("c");
+    expect(admits([B, C], "b")).toBe("bc");
+  });
+
   test("a node without a seat forms no view with holders, and is waiting after a moment", () => {
     const { seats, admits, sees } = nodeA();
     const holders = [peer("b", "acd", "bcd"), peer("c", "abd", "bcd")];
