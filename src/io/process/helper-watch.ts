@@ -103,8 +103,8 @@ export class HelperWatch {
 function stateOf(pid: number): string {
   const { state } = processStat(pid);
   if (state === "T" || state === "t") return "was stopped by a signal";
-  // A frozen process shows S with cgroup v2, and D with v1.
-  if (/freezer_trap|refrigerator/.test(readProc(pid, "wchan"))) return "was frozen";
+  // A frozen process shows S with cgroup v2, and D with v1. Some kernels inline the trap into get_signal.
+  if (/freezer_trap|refrigerator|^get_signal$/.test(readProc(pid, "wchan"))) return "was frozen";
   return state === "D" ? "was blocked in the kernel" : state;
 }
 
