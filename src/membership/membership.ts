@@ -4,7 +4,7 @@ import type { Instant, Millis } from "../core/units.ts";
 import { excludesNodes, type PeerEvent } from "../model/cluster/peer.ts";
 import type { QuorumSettings } from "../model/definition/definition.ts";
 import { heardElsewhere } from "./heard-elsewhere.ts";
-import { chooseDecision, latestDc } from "./hub-choice.ts";
+import { Hub } from "./hub.ts";
 import { type HeardPeer, LinkMatrix } from "./link-matrix.ts";
 import type { MembershipInput, MembershipOptions, MembershipOutput } from "./membership-io.ts";
 import { contactWith, type PeerContact } from "./peer-contact.ts";
@@ -16,7 +16,6 @@ import {
 } from "./quorum.ts";
 import { Seats } from "./seats.ts";
 import { type LostNode, peersNotIn, type View, type ViewPeer } from "./view.ts";
-import { chooseGroups, type Worth } from "./view-formation.ts";
 import {
   areTogether,
   type Exclusions,
@@ -26,6 +25,7 @@ import {
 } from "./view-id.ts";
 import { viewNotes } from "./view-notes.ts";
 
+/** The waits after a boot depend on the present members, and so cannot rank other sets of nodes. */
 const NO_WAITS: Partial<QuorumQuestion> = { seenAll: true, awaited: undefined };
 
 type Departure = Pick<LostNode, "reason" | "lastHeard">;
@@ -55,7 +55,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   readonly #formDelayMs: Millis;
   readonly #matrix: LinkMatrix;
   readonly #seats: Seats;
-  readonly #ownShare: MembershipOptions["ownShare"];
+  readonly #hub: Hub;
   readonly #timers = new Timers<"form">();
   readonly #heard = new Map<string, HeardPeer>();
   readonly #departures = new Map<string, Departure>();
@@ -66,15 +66,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   #awaited: QuorumQuestion["awaited"];
   #tieBreak: TieBreakVerdict = "unknown";
   #seenAll = false;
-  #follows = false;
   #formed = 0;
   /** The time up to which peer events have been processed. */
   #knownAt: Instant = Number.NEGATIVE_INFINITY;
-  /** There was nothing for a hub to decide when the view was last formed. */
-  #isUndisputed = false;
   /** A node that could be a member lacks a seat, so any advertisement may admit it. */
   #hasCandidates = false;
-  #ownExclusions: Exclusions = [];
   #view: View | undefined;
   #advertised = "";
   #outputs: MembershipOutput[] = [];
@@ -87,7 +83,13 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#matrix = new LinkMatrix(options.self, options.graceMs ?? 500);
     this.#seats = new Seats(options.self, options.graceMs ?? 500);
     this.#seats.define(options.nodes.map(({ name }) => name));
-    this.#ownShare = options.ownShare;
+    this.#hub = new Hub({
+      ...{ self: options.self, heard: this.#heard, matrix: this.#matrix, seats: this.#seats },
+      nodes: () => this.#nodes,
+      members: () => this.#view?.members ?? [options.self],
+      ownShare: () => options.ownShare?.(),
+      quorumOf: (names) => this.#quorumOf(names, NO_WAITS),
+    });
   }
 
   nextDeadline(): Instant | undefined {
@@ -148,7 +150,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#knownAt = Math.max(this.#knownAt, knownAt(now, input));
     const isDue = (this.#seats.nextDeadline() ?? Number.POSITIVE_INFINITY) <= this.#knownAt;
     const isCalm =
-      this.#timers.takeExpired(this.#knownAt).length === 0 && !isDue && this.#isUndisputed;
+      this.#timers.takeExpired(this.#knownAt).length === 0 && !isDue && this.#hub.isUndisputed;
     const isMinor = isCalm && !this.#hasCandidates && this.#isMinor(input);
     const isAboutOutsider = this.#isAboutOutsider(input);
     this.#take(now, input);
@@ -276,11 +278,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
 
   #form(): void {
     const mutual = this.#mutual();
-    this.#isUndisputed =
-      !this.#matrix.needsHub &&
-      mutual.every(({ decision }) => (decision?.excluded.length ?? 0) === 0);
-    const decision = this.#hubDecision(mutual);
-    const exclusions = decision === undefined ? this.#decideExclusions() : decision.excluded;
+    const { decision, exclusions } = this.#hub.decide(mutual);
     const before = new Map(this.#view?.peers.map((peer) => [peer.name, peer.incarnation]));
     const wanted = mutual.filter((peer) => areTogether(exclusions, peer.name, this.#self));
     const isMember = (peer: HeardPeer): boolean => before.get(peer.name) === peer.incarnation;
@@ -307,51 +305,6 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     return [...this.#heard.values()]
       .filter((peer) => defined.has(peer.name) && peer.hears.has(this.#self))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
-  }
-
-  /** The decision to follow; undefined if this node decides. */
-  #hubDecision(mutual: readonly HeardPeer[]): ViewDecision | undefined {
-    const isHolder = this.#seats.isSeatedAmong(mutual);
-    const own = { isHolder, size: this.#heard.size, decides: !this.#follows, name: this.#self };
-    const decision = this.#isUndisputed
-      ? undefined
-      : chooseDecision(own, mutual, (peer) => this.#seats.of(peer) !== undefined);
-    this.#follows = decision !== undefined;
-    return decision;
-  }
-
-  #decideExclusions(): Exclusions {
-    const broken = this.#matrix.broken();
-    if (broken.length === 0) {
-      this.#ownExclusions = [];
-      return [];
-    }
-    const votes = new Map(this.#nodes.map((node) => [node.name, node.votes]));
-    const members = new Set(this.#view?.members ?? [this.#self]);
-    const out = new Set(this.#ownExclusions.flat());
-    const dc = latestDc(this.#heard.values());
-    this.#seats.noteShare(this.#self, this.#ownShare?.());
-    const claimOf = this.#seats.claims(this.#heard.values());
-    const worthOf = (name: string): Worth => {
-      const isMember = members.has(name) && !out.has(name);
-      return { ...claimOf(name), isDc: name === dc, isMember, votes: votes.get(name) ?? 0 };
-    };
-    this.#ownExclusions = chooseGroups(broken, worthOf, (excluded) => this.#shortfall(excluded));
-    return this.#ownExclusions;
-  }
-
-  /**
-   * Half of the votes are better than a minority: a tie-breaker or fencing may give them quorum. The waits after a
-   * boot are ignored, because they depend on the present members.
-   */
-  #shortfall(excluded: readonly string[]): number {
-    if (this.#seats.support === "lacking") return 0;
-    const rest = this.#nodes
-      .map(({ name }) => name)
-      .filter((name) => this.#matrix.isAlive(name) || this.#seats.reserved.has(name))
-      .filter((name) => !excluded.includes(name));
-    const { quorate, evenSplit } = this.#quorumOf(new Set(rest), NO_WAITS);
-    return quorate ? 0 : evenSplit ? 1 : 2;
   }
 
   // --- Publishing the view.

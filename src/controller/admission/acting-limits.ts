@@ -17,14 +17,17 @@ import type { CollectedStatus } from "../state/collected-status.ts";
  *    Where the quorum options ask for that fencing, `fenceForQuorum` does it, in turn.
  */
 
-const STARTING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
+/** A migration counts from its first half, which must not begin if the second would be refused. */
+const ACTIVATING: ReadonlySet<string> = new Set(["start", "promote", "migrate_to", "migrate_from"]);
 
 /** Rule 1, for an operation on an unadmitted node. */
 export function needsAdmission(
   { definition }: NodeFacts,
   { operation, resource }: { readonly operation: string; readonly resource?: string | undefined },
 ): boolean {
-  return STARTING.has(operation) && resource !== undefined && requiresFencing(definition, resource);
+  return (
+    ACTIVATING.has(operation) && resource !== undefined && requiresFencing(definition, resource)
+  );
 }
 
 function unadmitted(node: NodeFacts, own: OwnReport, status: CollectedStatus): string[] {

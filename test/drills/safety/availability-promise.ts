@@ -1,12 +1,7 @@
+import { majoritySides, RESUMES_MS, STARTUP_MS } from "../../sim/links/availability-bounds.ts";
 import type { DrillKind } from "../drill-kinds.ts";
 import type { BrokenLink } from "./lasting-rounds.ts";
 import { nodeNames, witnessOf } from "./safety-definition.ts";
-
-/** The promise of `guarantees.md`: the time within which service resumes. */
-const RESUMES_MS = { device: 20_000, watchdog: 30_000 };
-
-/** The additional wait before a node that has not been seen since the start is fenced. */
-const STARTUP_MS = 20_000;
 
 /** What a cluster owes after a link has failed, a node has booted or a daemon has restarted. */
 export interface AvailabilityPromise {
@@ -38,12 +33,7 @@ export function promiseFor(
 /** The sets of nodes that all reach each other, have a majority, and include a data node. */
 function quorateSides(kind: DrillKind, broken: readonly BrokenLink[]): string[][] {
   const names = nodeNames(kind);
-  return Array.from({ length: 2 ** names.length }, (_, mask) =>
-    names.filter((_name, index) => (mask >> index) & 1),
-  ).filter(
-    (side) =>
-      2 * side.length > names.length &&
-      side.some((name) => name !== witnessOf(kind)) &&
-      !broken.some((link) => link.every((name) => side.includes(name))),
-  );
+  const reach = (a: string, b: string) =>
+    !broken.some((link) => link.includes(a) && link.includes(b));
+  return majoritySides(names, { total: names.length, witness: witnessOf(kind), reach });
 }

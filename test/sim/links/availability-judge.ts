@@ -1,13 +1,8 @@
 import type { Millis } from "../../../src/core/units.ts";
 import type { Checker } from "../checkers/checker.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
+import { majoritySides, RESUMES_MS, STARTUP_MS } from "./availability-bounds.ts";
 import { type LinkCluster, ownersOf, SERVICE } from "./link-cluster.ts";
-
-/** The promise of `guarantees.md` with default settings: the time within which service resumes. */
-const RESUMES_MS = { device: 20_000, watchdog: 30_000, none: 20_000 };
-
-/** A DC that has just booted waits this long before it fences a node that it has never heard. */
-const STARTUP_MS: Millis = 20_000;
 
 /** A machine that a watchdog has reset boots for 20 s. Any loop shows within a boot and a grace period. */
 const QUIET_MS = { device: 12_000, watchdog: 30_000, none: 8_000 };
@@ -145,12 +140,5 @@ function quorateSides(site: LinkCluster, present: readonly string[]): string[][]
   // A sole voter is a majority.
   if (names.length === 2) return present.length === 1 ? [[...present]] : [];
   const reach = (a: string, b: string) => !cluster.network.isCut(a, 0, b);
-  return Array.from({ length: 2 ** present.length }, (_, mask) =>
-    present.filter((_name, index) => (mask >> index) & 1),
-  ).filter(
-    (side) =>
-      2 * side.length > names.length &&
-      side.some((name) => name !== witness) &&
-      side.every((a) => side.every((b) => reach(a, b))),
-  );
+  return majoritySides(present, { total: names.length, witness, reach });
 }
