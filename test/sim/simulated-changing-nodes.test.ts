@@ -179,6 +179,34 @@ test("a node that is put back needs no more than that", () => {
   expect(quorumOf(cluster)).toEqual({ votes: 4, expected: 4, needed: 3 });
 });
 
+// Seats are advertised by their position in the list of nodes, which differs on the node that was away.
+describe.each([
+  { change: "removed", before: ALL, after: ALL.slice(1) },
+  { change: "added", before: ALL.slice(1), after: ALL },
+])("a node that was away while the first node by name was $change", ({ before, after }) => {
+  test.each(["node2", "node4"])("rejoins, and no node loses power (%s)", (away) => {
+    const built = smallCluster(5, profileOf("fencing", 4), () => smallDefinition(before));
+    const { cluster, settles } = built;
+    for (const name of before) cluster.host(name).startDaemon();
+    expect(settles(30_000, before)).toBe(true);
+    for (const name of before === ALL ? ["node1", away] : [away]) leave(cluster, name);
+    const text = smallDefinition(after);
+    cluster.runFor(5_000);
+    expect(asked(cluster, { method: "config-apply", text, author: "t" })).toMatchObject({
+      ok: true,
+    });
+    cluster.host("node1").definitionText = text;
+    if (after === ALL) cluster.host("node1").startDaemon();
+    cluster.runFor(10_000);
+
+    cluster.host(away).startDaemon();
+    expect(settles(5_000, after)).toBe(true);
+    cluster.runFor(60_000);
+    expect(settles(1_000, after)).toBe(true);
+    expect(powerOf(cluster)).toEqual([]);
+  });
+});
+
 test("who has missed the node that is the DC by now hears of it from one that it knows", () => {
   const { cluster, settles, apply } = threeNodes("fencing");
   leave(cluster, "node1");
