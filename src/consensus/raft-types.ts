@@ -183,6 +183,8 @@ export type RaftInput =
   | { readonly kind: "admit"; readonly names: readonly string[] | undefined }
   /** An operator accepts that changes may have been lost with the state of some nodes. */
   | { readonly kind: "accept-loss" }
+  /** Another node has reached that term, as this node knows by other means than these messages. */
+  | { readonly kind: "term-seen"; readonly term: number }
   /** Own rank. */
   | { readonly kind: "priority"; readonly priority: number }
   /** Hand leadership over (to that node, or the best one). */

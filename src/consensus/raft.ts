@@ -311,6 +311,9 @@ export class Raft implements Machine<RaftInput, RaftOutput> {
       considerElection(core);
     } else if (input.kind === "admit") {
       core.admitted = input.names === undefined ? undefined : new Set(input.names);
+    } else if (input.kind === "term-seen") {
+      if (input.term > core.term) core.becomeFollower(input.term, undefined);
+      considerElection(core);
     } else if (input.kind === "transfer") startTransfer(core, input.to);
     else if (input.kind === "leave") startLeaving(core);
   }

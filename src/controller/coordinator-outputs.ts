@@ -28,7 +28,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         break;
       case "fence":
         parts.admission.waiting.learnIncarnations();
-        fenceForPlan(node, parts.planning.coordinator.status, parts.fencing, output);
+        fenceForPlan(node, parts.planning.coordinator, parts.fencing, output);
         break;
       case "fencing-unwanted":
         dropUnwanted(node, parts.fencing, output.keys);

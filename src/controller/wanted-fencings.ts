@@ -1,5 +1,6 @@
 import type { Millis } from "../core/units.ts";
 import type { FenceOperation } from "../fencing/fence-types.ts";
+import type { Plan } from "../model/reports/plan.ts";
 import { isActing } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
@@ -14,13 +15,13 @@ import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
+import type { Coordinator } from "./planning/coordinator.ts";
 import { fencingOperation, fencingTimeout, localTurn } from "./settings/fencing-priority.ts";
-import type { CollectedStatus } from "./state/collected-status.ts";
 
 /** Starts a fencing that the plan requires. */
 export function fenceForPlan(
   node: ThisNode,
-  status: CollectedStatus,
+  { status, plan }: Coordinator,
   fencing: FencingState,
   wanted: {
     readonly key: string;
@@ -47,13 +48,42 @@ export function fenceForPlan(
     done.alsoAsked.push(answer);
     return;
   }
+  const leastMs = planDelay(node, status, fencing, wanted);
+  const isAgainstHalf =
+    isActing(node) && wanted.operation !== "on" && !status.isMember(wanted.target);
   startFencing(node, fencing, {
     ...wanted,
     ...(wanted.operation === "on" ? { unfence: true } : {}),
     requestedBy: requesterOf(node.self),
-    delayMs: delayMs + planDelay(node, status, fencing, wanted),
+    delayMs: isAgainstHalf
+      ? delayOfHalf(node, fencing, plan, wanted.target, leastMs)
+      : delayMs + leastMs,
     answer,
   });
+}
+
+/**
+ * Under `no-quorum-policy: ignore`, both halves of an even split plan to fence each other (`acting-limits.ts`).
+ * They take turns as the nodes of a pair do, and the half that serves more goes first.
+ */
+function delayOfHalf(
+  node: ThisNode,
+  fencing: FencingState,
+  plan: Plan | undefined,
+  target: string,
+  leastMs: Millis,
+): Millis {
+  const { definition } = node;
+  const members = node.members();
+  const voters = definition.nodes.flatMap(({ name, votes }) => (votes > 0 ? name : [])).sort();
+  const own = voters.filter((name) => members.has(name));
+  const other = voters.filter((name) => !members.has(name));
+  if (own[0] === undefined || other.length === 0) return leastMs;
+  const active = (plan?.placements ?? [])
+    .filter(({ current }) => current.nodes.some((name) => members.has(name)))
+    .map(({ resource, current }) => ({ resource, role: current.role }));
+  const turn = committedTurn(node) ?? localTurn(definition, active, own[0], other);
+  return fencing.turns.delay(node, target, turn, leastMs, { own, other });
 }
 
 /**

@@ -11,10 +11,21 @@ const WINDOW_MS = { measured: 1_500, assumed: 4_500 } as const;
 /** The nodes notice a split up to this time and one advertisement interval apart. */
 const SKEW_MS: Millis = 400;
 
+interface TurnLength {
+  readonly lengthMs: Millis;
+  readonly windowMs: Millis;
+}
+
 interface Schedule {
   readonly firstAt: Instant;
   readonly periodMs: Millis;
   readonly windowMs: Millis;
+}
+
+/** The nodes of each side. By default, they are this node and the target. */
+export interface Sides {
+  readonly own: readonly string[];
+  readonly other: readonly string[];
 }
 
 /**
@@ -29,11 +40,13 @@ export class FencingTurns {
   readonly #schedules = new Map<string, Schedule | undefined>();
 
   /** The delay of an attempt that must wait at least `leastMs`. The fencer adds the device's own delay. */
-  delay(node: ThisNode, target: string, turn: Turn, leastMs: Millis): Millis {
+  delay(node: ThisNode, target: string, turn: Turn, leastMs: Millis, sides?: Sides): Millis {
     if (priorityDelay(node.definition) === 0) return leastMs;
     const from = node.now + leastMs;
-    if (!this.#schedules.has(target))
-      this.#schedules.set(target, scheduleOf(node, target, turn, from));
+    if (!this.#schedules.has(target)) {
+      const both = sides ?? { own: [node.self], other: [target] };
+      this.#schedules.set(target, scheduleOf(node, target, { turn, from, sides: both }));
+    }
     const schedule = this.#schedules.get(target);
     if (schedule === undefined) return leastMs;
     return Math.max(
@@ -79,12 +92,12 @@ function nextStart({ firstAt, periodMs }: Schedule, from: Instant): Instant {
 function scheduleOf(
   node: ThisNode,
   target: string,
-  { position, isTie }: Turn,
-  from: Instant,
+  { turn, from, sides }: { readonly turn: Turn; readonly from: Instant; readonly sides: Sides },
 ): Schedule | undefined {
   if (node.silenceOf(target)?.isOff) return undefined;
-  const own = turnAgainst(node, target, isTie);
-  const other = turnAgainst(node, node.self, isTie);
+  const { position, isTie } = turn;
+  const own = longestTurn(node, sides.other, isTie);
+  const other = longestTurn(node, sides.own, isTie);
   // In a tie, a release before 0.4 fences after its fixed delays, even if it is last by name.
   const olderMs = node.olderNodes().includes(target)
     ? (priorityDelay(node.definition) ?? PRIORITY_DELAY_MS) + PRIORITY_DELAY_MS
@@ -92,7 +105,7 @@ function scheduleOf(
   const waits = [
     0,
     olderMs + other.lengthMs,
-    (olderMs || own.lengthMs) + turnAgainst(node, node.self, true).lengthMs,
+    (olderMs || own.lengthMs) + longestTurn(node, sides.own, true).lengthMs,
   ] as const;
   return {
     firstAt: from + waits[position],
@@ -101,12 +114,14 @@ function scheduleOf(
   };
 }
 
+function longestTurn(node: NodeFacts, targets: readonly string[], isTie: boolean): TurnLength {
+  return targets
+    .map((target) => turnAgainst(node, target, isTie))
+    .reduce((longest, each) => (each.lengthMs > longest.lengthMs ? each : longest));
+}
+
 /** priority-fencing-delay sets the length. It can only lengthen it in a tie, or if a device was too slow for it. */
-function turnAgainst(
-  node: NodeFacts,
-  target: string,
-  isTie: boolean,
-): { lengthMs: Millis; windowMs: Millis } {
+function turnAgainst(node: NodeFacts, target: string, isTie: boolean): TurnLength {
   const { definition } = node;
   const { measuredMs, allowedMs, isMeasured } = offTime(node, target);
   const skewMs = SKEW_MS + definition.messaging.advertIntervalMs;

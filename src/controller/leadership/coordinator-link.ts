@@ -92,6 +92,9 @@ export function settleAttachment(
 ): void {
   const leader = coordinatorOf(node);
   logCoordinator(node, attachment, leader);
+  // This node has served the acting coordinator of a later term, and would ignore the DC. A new election ends that.
+  if (leader !== undefined && isQuorate(node) && executor.term > node.election.term)
+    node.events.add("cib", { kind: "term-seen", term: executor.term });
   const { early } = attachment;
   if (
     early !== undefined &&

@@ -44,7 +44,7 @@ export function compareShares(a: Share, b: Share): number {
  */
 export function localTurn(
   definition: Definition,
-  active: readonly LeftActive[],
+  active: readonly { readonly resource: string; readonly role: string }[],
   self: string,
   others: readonly string[],
 ): Turn {

@@ -1,5 +1,8 @@
 import { describe, expect, test } from "vitest";
+import type { NodeInput } from "../../../src/controller/contracts/node-io.ts";
+import { encodeMessage } from "../../../src/controller/contracts/node-message.ts";
 import { findProblems } from "../../../src/health/problems.ts";
+import type { ClusterRun } from "../cluster-simulation.ts";
 import { withPeersAt } from "../earlier-peers.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
 import { dcOf } from "../small-cluster.ts";
@@ -289,6 +292,50 @@ test("half of four nodes with `ignore` fence the other half and take over", () =
   const [, server, , last] = hosts;
   for (const host of [server, last]) host.powerOff();
   expect(cluster.runUntil(() => owners().length > 0, 20_000)).toBe(true);
+});
+
+test.each([
+  { server: 0, partner: 1 },
+  { server: 0, partner: 3 },
+  { server: 1, partner: 2 },
+  { server: 1, partner: 3 },
+] as const)(
+  "in an even split of four nodes with `ignore`, only the idle half loses power ($server, $partner)",
+  ({ server, partner }) => {
+    const site = linkScenario({ nodes: 4, server, witness: "none", policy: "ignore" });
+    const serving = [site.hosts[server], site.hosts[partner]];
+    const idle = site.hosts.filter((host) => !serving.includes(host));
+    for (const host of serving) site.cut(host, idle);
+    site.cluster.runFor(LASTING_MS);
+    expect(site.losses.toSorted()).toEqual(idle.map(({ name }) => name).sort());
+    expect(site.owners()).toEqual([site.hosts[server]!.name]);
+    expect(site.starts).toEqual([]);
+  },
+);
+
+test("a member that has served a later term than the DC's forces an election", () => {
+  let pending: NodeInput | undefined;
+  const wrap: ClusterRun["wrap"] = (node) => ({
+    nextDeadline: () => node.nextDeadline(),
+    step(now, input) {
+      const extra = input.kind === "clock" ? undefined : pending;
+      if (extra === undefined) return node.step(now, input);
+      pending = undefined;
+      return [...node.step(now, input), ...node.step(now, extra)];
+    },
+  });
+  const { cluster, hosts, owners } = linkScenario({ witness: "none", fencing: "none" }, { wrap });
+  const [dc, server, other] = hosts;
+  const term = cluster.observe(dc)!.term + 5;
+  // As from a failed candidate that coordinated this node for a moment.
+  const payload = encodeMessage({ t: "collect", by: { term, acting: false } });
+  const sender = { node: server.name, incarnation: server.incarnation, at: other.now() };
+  pending = { kind: "peer", event: { kind: "message", ...sender, payload } };
+  other.request({ method: "status" }, () => undefined);
+  cluster.runFor(5_000);
+  expect(cluster.observe(dcOf(cluster)!)!.term).toBeGreaterThan(term);
+  server.deliver({ kind: "shutdown", mode: "leave" });
+  expect(cluster.runUntil(() => owners().some((name) => name !== server.name), 10_000)).toBe(true);
 });
 
 test("beside release 0.4, no node advertises seats or counts on a report", () => {
