@@ -19,6 +19,7 @@ export function readArguments(args: readonly string[]) {
     args: [...args],
     options: {
       seeds: { type: "string" },
+      digests: { type: "string" },
       edits: { type: "string" },
       links: { type: "string" },
       case: { type: "string" },

@@ -13,6 +13,7 @@ import { simulateOperator } from "./operator-simulation.ts";
 import { PROFILES } from "./profiles.ts";
 import { readArguments, replayCommand } from "./replay.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
+import { digestOf, fixedRuns } from "./trace-digests.ts";
 
 type AnyProfile = Profile | OperatorProfile;
 
@@ -22,6 +23,7 @@ const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
        npm run simulate -- --edits N [--from S | --seed S] [--for SECONDS]
        npm run simulate -- --links all | --links I/N | --links N [--from S] | --case N [--lines N]
+       npm run simulate -- --digests N [--from S]
        npm run simulate -- --seed S [--profile NAME] [--short] [--lines N] [--node NAME]
 
 Runs whole clusters on virtual time under faults, and checks invariants after every step.
@@ -33,6 +35,7 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --links N   judges availability under broken links: all cases, the I-th of N parts, or a sample of N
             cases for each cluster size
 --case N    the trace of one of those cases
+--digests N a digest of all outputs for N seeds of every profile; compare them before and after moving code
 --seed S    one seed of every profile, with a readable trace of those that fail; of one profile
             the trace is always printed
 --profile   "operator" selects all profiles with the truthful operator
@@ -165,6 +168,11 @@ function main(): number {
     if (edits > 0) return Math.min(1, runEditCampaign(campaign, print));
     print(USAGE);
     return 2;
+  }
+  if (values.digests !== undefined) {
+    for (const run of fixedRuns(Number(values.from), Number(values.digests)))
+      print(`${run.name} ${digestOf(run)}`);
+    return 0;
   }
   if (values.links !== undefined)
     return Math.min(1, runLinkCampaign(selectCases(values.links, Number(values.from)), print));
