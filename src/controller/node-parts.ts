@@ -2,7 +2,6 @@ import { Balancer } from "../balancing/balancer.ts";
 import { LocalManager } from "../lrm/local-manager.ts";
 import { writtenNodeId } from "../model/definition/node-ids.ts";
 import { interfaceFaultName, readInterfaceFault } from "../model/network/interface-fault.ts";
-import { withinLimits, withoutMoves } from "./admission/acting-limits.ts";
 import { Admission } from "./admission/admission.ts";
 import { ClusterBlocks } from "./blocks/cluster-blocks.ts";
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
@@ -11,20 +10,18 @@ import type { NodeOptions } from "./contracts/node-start.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
-import { withoutStaleStarts } from "./fencing/overlaps.ts";
-import { withoutStaleCopies } from "./fencing/returned-nodes.ts";
-import { Grace } from "./grace/grace.ts";
+import { Grace, summaryOf } from "./grace/grace.ts";
+import type { HoldRules } from "./holds/hold-rules.ts";
+import { Holds } from "./holds/holds.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
-import { isWindingDown, withShutdownsLast } from "./leadership/wind-down.ts";
+import { isWindingDown } from "./leadership/wind-down.ts";
 import { NodeContext } from "./node-context.ts";
-import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { trustAttributes } from "./peers/node-trust.ts";
 import { Peers } from "./peers/peers.ts";
-import { mustWait, policyNow } from "./peers/planning-gate.ts";
-import { withoutEarlyReturns } from "./planning/early-returns.ts";
+import { policyNow } from "./peers/planning-gate.ts";
 import { Planning } from "./planning/node-planning.ts";
-import { allRemnants, remnantsOn } from "./remnants/remnants.ts";
+import { remnantsOn } from "./remnants/remnants.ts";
 import { Reports } from "./reports/node-reports.ts";
 import type { Requests } from "./requests/node-requests.ts";
 import { FailureRetries } from "./retries/failure-retries.ts";
@@ -53,6 +50,7 @@ export class NodeParts {
   readonly fencing: FencingState;
   readonly grace = new Grace();
   readonly standing = new StandingParts();
+  readonly holds: Holds<NodeParts>;
   readonly blocks: ClusterBlocks;
   readonly retries: FailureRetries;
   readonly requests: Requests;
@@ -60,8 +58,12 @@ export class NodeParts {
   readonly host = new Host();
   readonly balancing: Balancer;
 
-  /** `makeRequests` is passed in because the request ports depend on all other parts. */
-  constructor(options: NodeOptions, makeRequests: (parts: NodeParts) => Requests) {
+  /** The request ports and the holds are passed in because they depend on all other parts. */
+  constructor(
+    options: NodeOptions,
+    makeRequests: (parts: NodeParts) => Requests,
+    rules: HoldRules<NodeParts>,
+  ) {
     const { self, incarnation, boot = String(incarnation) } = options;
     const node = new NodeContext(options, this);
     this.node = node;
@@ -88,6 +90,7 @@ export class NodeParts {
     );
     this.planning = new Planning(this.#coordinatorContext(options), executor, options.timeZone);
     const activeDefinition = this.definition.active;
+    this.holds = new Holds<NodeParts>(node, rules, this, () => this.planning.coordinator.settled);
     this.blocks = new ClusterBlocks(node, this.planning.coordinator.status);
     this.retries = new FailureRetries(
       retryPorts(node, activeDefinition, this.planning.coordinator, this.blocks),
@@ -106,26 +109,21 @@ export class NodeParts {
   }
 
   #coordinatorContext({ self, incarnation, ...options }: NodeOptions): CoordinatorContext {
-    const { node, peers, definition, fencing, standing } = this;
+    const { node, peers, definition, fencing } = this;
     const { waiting } = this.admission;
-    const own = peers.ownReport;
     const activeDefinition = definition.active;
     const status = () => this.planning.coordinator.status;
     return {
       ...{ self, incarnation, planner: options.planner, slicedPlanner: options.slicedPlanner },
       policy: (wall) =>
-        mustWait(node, peers, activeDefinition, status(), fencing) ||
-        waiting.awaitsRecords ||
-        (node.graceMs === 0 && maySoonBeQuorate(node, peers.lostQuorum)) ||
-        standing.delaysPlans(node, this.planning.coordinator)
-          ? undefined
-          : policyNow(node, peers, activeDefinition, wall),
+        this.holds.suspendsPlanning ? undefined : policyNow(node, peers, activeDefinition, wall),
       restrict: (plan) => {
-        const { coordinator } = this.planning;
-        const ordered = withSurplusAddressesFirst(withoutStaleStarts(plan, allRemnants(this)));
-        const due = withoutEarlyReturns(node.definition, coordinator, ordered);
-        const allowed = withinLimits(node, own, status(), waiting.restrict(due));
-        return withShutdownsLast(coordinator, this.grace.restrict(node, status(), allowed));
+        this.grace.notePlan(node, status(), plan);
+        // First, or the stop of an address would be held together with a predecessor.
+        const allowed = this.holds.restrict(withSurplusAddressesFirst(plan));
+        const isHeld = this.holds.hasHeld("OWN_GRACE", "GRACE_PERIOD");
+        this.grace.heldFor = isHeld ? summaryOf(node, this.grace.waits(node, status())) : undefined;
+        return allowed;
       },
       isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,
@@ -135,17 +133,8 @@ export class NodeParts {
         ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
         ...trustAttributes(node, peers.trust, name),
       }),
-      prepared: (statuses, policy) => {
-        const reported = withoutMoves(node, own, status(), waiting.prepared(statuses));
-        return withoutStaleCopies(
-          node,
-          fencing,
-          this.retries.prepared(
-            this.blocks.prepared(reported, policy, allRemnants(this, policy)),
-            policy,
-          ),
-        );
-      },
+      prepared: (statuses, policy) =>
+        this.retries.prepared(this.holds.prepare(waiting.prepared(statuses), policy)),
     };
   }
 }

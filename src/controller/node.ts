@@ -24,6 +24,7 @@ import { nextWatchdogDeadline, settleWatchdogs } from "./fencing/watchdog-fencin
 import { settleAddresses } from "./host/host-addresses.ts";
 import { configureChecks } from "./host/host-checks.ts";
 import { settleAttachment } from "./leadership/coordinator-link.ts";
+import { HOLD_RULES } from "./hold-list.ts";
 import { receive, releaseStarts } from "./message-dispatch.ts";
 import { NodeParts } from "./node-parts.ts";
 import { endCutOff } from "./peers/cut-off.ts";
@@ -83,7 +84,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   #deadline: Instant | undefined;
 
   constructor(options: NodeOptions) {
-    this.#parts = new NodeParts(options, makeRequests);
+    this.#parts = new NodeParts(options, makeRequests, HOLD_RULES);
     this.#remembered = options.remembered ?? [];
   }
 

@@ -5,7 +5,7 @@ import { quickness } from "../policy/quick-resources.ts";
 import { isQuorate } from "./contracts/node-facts.ts";
 import type { AnnounceRight } from "./host/address-announcer.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { mustWait, policyNow } from "./peers/planning-gate.ts";
+import { policyNow } from "./peers/planning-gate.ts";
 
 /** Releases and announces the addresses of this node according to its right to them. Called at the end of each step. */
 export function settleAddressRights(parts: NodeParts): void {
@@ -65,19 +65,12 @@ function releaseAddresses(parts: NodeParts): void {
 }
 
 /** Whether an acting coordinator may stop resources now. Peers that said goodbye take nothing over. */
-function appliesQuorumPolicy({
-  node,
-  peers,
-  grace,
-  planning,
-  definition,
-  fencing,
-}: NodeParts): boolean {
-  const { executor, coordinator } = planning;
+function appliesQuorumPolicy({ node, peers, grace, planning, holds }: NodeParts): boolean {
+  const { executor } = planning;
   if (!peers.listening.isOver || executor.coordinator === undefined || executor.servesDc)
     return false;
   if (grace.own.havePeersLeft) return false;
   if (node.graceMs === 0 && node.now < (peers.lostQuorum.waitsUntil(node.definition) ?? 0))
     return false;
-  return !mustWait(node, peers, definition.active, coordinator.status, fencing);
+  return !holds.suspendsPlanning;
 }

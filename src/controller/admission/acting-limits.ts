@@ -1,8 +1,7 @@
-import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
-import type { Plan } from "../../model/reports/plan.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { isActing, type NodeFacts } from "../contracts/node-facts.ts";
 import { requiresFencing } from "../fencing/stale-copies.ts";
-import { withoutHeld } from "../grace/held-actions.ts";
+import { type ActionWait, holdActions } from "../holds/hold-rules.ts";
 import { type OwnReport, UNADMITTED } from "../peers/own-report.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -30,38 +29,50 @@ export function needsAdmission(
   );
 }
 
-function unadmitted(node: NodeFacts, own: OwnReport, status: CollectedStatus): string[] {
+/** Rule 1: the members of an acting coordinator that no DC has admitted. */
+export function unadmittedMembers(
+  node: NodeFacts,
+  own: OwnReport,
+  status: CollectedStatus,
+): string[] {
   if (!isActing(node) || !node.definition.choices.fencingEnabled) return [];
   return status
     .memberNames()
     .filter((name) => !own.isAdmitted || status.get(name)?.attributes[UNADMITTED] !== undefined);
 }
 
-/** Keeps resources where they run, since a move would stop them and then not start them. */
-export function withoutMoves(
-  node: NodeFacts,
-  own: OwnReport,
-  collected: CollectedStatus,
-  status: ClusterStatus,
-): ClusterStatus {
-  return unadmitted(node, own, collected).length === 0 ? status : { ...status, staysPut: true };
-}
-
-/** The part of an acting coordinator's plan that the rules allow; the same object if that is all of it. */
-export function withinLimits(
+/** The hold `NOT_ADMITTED`. */
+export function startsWithoutAdmission(
   node: NodeFacts,
   own: OwnReport,
   status: CollectedStatus,
-  plan: Plan,
-): Plan {
-  if (!isActing(node) || !node.definition.choices.fencingEnabled) return plan;
-  const barred = unadmitted(node, own, status);
+): ActionWait | undefined {
+  const barred = unadmittedMembers(node, own, status);
+  return holdActions(
+    barred,
+    (action) =>
+      action.kind === "resource" &&
+      barred.includes(action.node ?? "") &&
+      needsAdmission(node, action),
+  );
+}
+
+/** The hold `NO_RIGHT_TO_FENCE`: both rules, for the fencings in a plan. */
+export function fencingWithoutQuorum(
+  node: NodeFacts,
+  own: OwnReport,
+  status: CollectedStatus,
+  { actions }: Plan,
+): ActionWait | undefined {
+  if (!isActing(node) || !node.definition.choices.fencingEnabled) return undefined;
   const { reason, breaker } = node.view?.quorum ?? {};
   const gainsQuorum = reason === "even-split" && breaker === undefined && own.mayFenceAsHalf;
-  return withoutHeld(plan, (action) => {
-    const { kind, operation, node: target = "" } = action;
-    if (kind === "resource") return barred.includes(target) && needsAdmission(node, action);
-    if (kind !== "fence" || operation === "on") return false;
-    return !own.hasHadQuorum || !(status.isMember(target) || gainsQuorum);
-  });
+  const covers = ({ kind, operation, node: target = "" }: PlanAction): boolean =>
+    kind === "fence" &&
+    operation !== "on" &&
+    (!own.hasHadQuorum || !(status.isMember(target) || gainsQuorum));
+  return holdActions(
+    actions.filter(covers).flatMap(({ node: target }) => target ?? []),
+    covers,
+  );
 }

@@ -1,11 +1,9 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { ClusterStatus, NodeStatus } from "../../model/cluster/cluster-status.ts";
-import type { Plan } from "../../model/reports/plan.ts";
 import type { NodeReason } from "../../model/reports/status-codes.ts";
 import type { NodeReport, StatusReport } from "../../model/reports/status-report.ts";
 import { nodeWords } from "../../model/text/status-words.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
-import { withoutHeld } from "../grace/held-actions.ts";
 import { contactOf } from "../peers/node-contact.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -43,9 +41,9 @@ export class WaitingNodes {
     return fencingEnabled && isDc(node) && this.#peers.releases.seatSupport(node) === "all";
   }
 
-  /** Whether planning waits for the commit of an admission. */
-  get awaitsRecords(): boolean {
-    return this.#isUsed && unrecordedMembers(this.#node, this.#status()).length > 0;
+  /** The members whose admission is not committed yet. */
+  unrecorded(): string[] {
+    return this.#isUsed ? unrecordedMembers(this.#node, this.#status()).map(([name]) => name) : [];
   }
 
   /** The latest report of each node that has made one since it was last admitted or recorded as gone. */
@@ -90,13 +88,6 @@ export class WaitingNodes {
     return [...this.reports().values()].flatMap(({ name, state }) =>
       state === "probing" ? name : [],
     );
-  }
-
-  /** The part of a plan that may be carried out now; the same object if that is all of it. */
-  restrict(plan: Plan): Plan {
-    const probing = this.probing();
-    if (probing.length === 0) return plan;
-    return withoutHeld(plan, ({ kind, node = "" }) => kind === "fence" && probing.includes(node));
   }
 
   /** Shows the verdicts in a status report, or that this node itself is waiting. */

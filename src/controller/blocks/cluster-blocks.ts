@@ -19,6 +19,7 @@ import { configurationsOf } from "../../policy/configuration-keys.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import { type InputWait, waitFor } from "../holds/hold-rules.ts";
 import { WATCHDOG } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { coveringIn, namesOf } from "./block-coverage.ts";
@@ -82,18 +83,20 @@ export class ClusterBlocks {
     );
   }
 
-  /** Rule 3. */
-  prepared(
-    status: ClusterStatus,
+  /** Rule 3: the hold `BLOCKED`. */
+  wait(
     policy: PolicyDefinition,
     remnants: readonly { readonly blocks: readonly BlockRecord[] }[],
-  ): ClusterStatus {
+  ): InputWait | undefined {
     const all = remnants.flatMap(({ blocks }) => blocks);
-    if (all.length === 0) return status;
+    const wait = waitFor(new Set(all.map(({ node }) => node)));
     const blocks = all.flatMap(({ node, covered }) =>
       covered.map((resource) => ({ resource, node, hasRun: this.#hasRun(policy, resource) })),
     );
-    return { ...status, blocks, nodes: status.nodes.map((node) => all.reduce(without, node)) };
+    const apply = (status: ClusterStatus): ClusterStatus => {
+      return { ...status, blocks, nodes: status.nodes.map((node) => all.reduce(without, node)) };
+    };
+    return wait && { ...wait, resources: blocks.map(({ resource }) => resource), apply };
   }
 
   /** Rules 4 and 5. To be called after every step. */

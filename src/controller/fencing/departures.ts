@@ -97,15 +97,16 @@ function noteEnd(
   }
 }
 
-/** Rule 3: nothing is planned while a record says that a member is away. */
-export function awaitsRecords(node: NodeFacts, fencing: FencingState): boolean {
-  if (!isDc(node)) return false;
+/** Rule 3: the members that a record says are away. Nothing is planned while there are any. */
+export function returningMembers(node: NodeFacts, fencing: FencingState): string[] {
+  if (!isDc(node)) return [];
   // The same applies to a record that is being committed: if lost again, the node must have run nothing since.
-  if (fencing.uncommitted.some(({ isBack }) => isBack)) return true;
-  const back = fencingsBack(node, fencing);
-  return (
-    back.some(({ target }) => !isKeptOut(node, fencing, target)) || departuresBack(node).length > 0
+  const committing = fencing.uncommitted.flatMap(({ isBack, record }) => (isBack ? record : []));
+  const back = fencingsBack(node, fencing).filter(
+    ({ target }) => !isKeptOut(node, fencing, target),
   );
+  const fenced = [...committing, ...back].map(({ target }) => target);
+  return [...new Set([...fenced, ...departuresBack(node)])];
 }
 
 /** Nodes that are members in a later incarnation than the one in which they left. */

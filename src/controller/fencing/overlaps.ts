@@ -1,10 +1,9 @@
 import { openFencing } from "../../cib/away-nodes.ts";
 import type { WallTime } from "../../core/units.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { Plan, PlanAction } from "../../model/reports/plan.ts";
+import type { PlanAction } from "../../model/reports/plan.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { withoutHeld } from "../grace/held-actions.ts";
 import { RecordWriter, recorded } from "../state/node-records.ts";
 
 /** A permanent node attribute: the fields of an `Overlap`, separated by spaces. */
@@ -64,15 +63,6 @@ export class Overlaps {
       else if (isDc(node)) this.#writer.write(node, name, OVERLAP, text);
     }
   }
-}
-
-/** Removes the starts and promotions of resources whose stale copy may still run. */
-export function withoutStaleStarts(
-  plan: Plan,
-  remnants: readonly { readonly stale: readonly string[] }[],
-): Plan {
-  const stale = remnants.flatMap((each) => each.stale);
-  return stale.length === 0 ? plan : withoutHeld(plan, (action) => activates(action, stale));
 }
 
 /** Whether an action starts or promotes one of these primitives. */

@@ -10,6 +10,7 @@ import type { StatusWarning } from "../../model/reports/status-report.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import { type InputWait, waitFor } from "../holds/hold-rules.ts";
 import { withAgentFacts } from "../settings/fencer-settings.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { fencingsOver } from "./fencing-records.ts";
@@ -157,8 +158,19 @@ function replan(node: ThisNode, name: string): void {
   node.events.add("coordinator", { kind: "replan", reason });
 }
 
+/** The hold `COUNTED_OFF`. */
+export function staleCopiesWait(node: NodeFacts, fencing: FencingState): InputWait | undefined {
+  const names = node.definition.nodes
+    .map(({ name }) => name)
+    .filter((name) => isKeptOut(node, fencing, name) || fencing.overlaps.unresolved(node, name));
+  const wait = waitFor(names);
+  const resources = names.flatMap((name) => fencing.overlaps.of(node, name)?.resources ?? []);
+  const apply: InputWait["apply"] = (status) => withoutStaleCopies(node, fencing, status);
+  return wait && { ...wait, resources, apply };
+}
+
 /** The planner's input without the stale copies. */
-export function withoutStaleCopies(
+function withoutStaleCopies(
   node: NodeFacts,
   fencing: FencingState,
   status: ClusterStatus,

@@ -3,19 +3,19 @@ import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
 import { GRACE_OVER } from "../../model/definition/grace-period.ts";
-import type { Plan } from "../../model/reports/plan.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence } from "../contracts/this-node.ts";
+import { type ActionWait, holdActions } from "../holds/hold-rules.ts";
 import { releaseDelayMs } from "../settings/release-delay.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { Flapping } from "./flapping.ts";
 import { GraceAgreement } from "./grace-agreement.ts";
-import { disturbedBy, withoutHeld } from "./held-actions.ts";
 import { OwnGrace } from "./own-grace.ts";
 import { PowerProof } from "./power-proof.ts";
 import { isSpared, lostAt, Silences } from "./silences.ts";
-import { UnaffectedWork } from "./unaffected-work.ts";
+import { disturbedBy, UnaffectedWork } from "./unaffected-work.ts";
 
 /** The waits that hold back parts of a plan. */
 export interface GraceWaits {
@@ -45,6 +45,8 @@ export class Grace {
   readonly unaffected = new UnaffectedWork();
   /** The waits that held back a part of the last plan; undefined if nothing was held. */
   heldFor: string | undefined;
+  /** The primitives on which the last plan may act although a node is silent. */
+  #exempt: ReadonlySet<string> | undefined;
   /** Deadlines up to this time have been acted on. */
   settledAt: Instant = Number.NEGATIVE_INFINITY;
   /** The values that were last passed on to other parts, by subject. */
@@ -86,27 +88,45 @@ export class Grace {
     return { ownUntil, silent };
   }
 
-  /** The part of a plan that may be carried out now; the same object if that is all of it. */
-  restrict(node: NodeFacts, status: CollectedStatus, plan: Plan): Plan {
-    const waits = this.waits(node, status);
-    const isOwn = waits.ownUntil !== undefined;
-    this.heldFor = undefined;
-    if (!isOwn && waits.silent.length === 0) {
-      this.unaffected.reset(isDc(node) ? plan : undefined);
-      return plan;
-    }
-    const { quick } = quickness(node.definition);
-    const unaffected = isDc(node) ? this.unaffected.resources(node, plan) : undefined;
-    const allowed = withoutHeld(plan, (action) => {
-      if (action.kind === "fence")
-        return isOwn || isSpared(node, this.silences.get(action.node ?? ""));
-      const id = disturbedBy(action);
-      if (id === undefined || quick.has(id) || unaffected?.has(id)) return false;
+  /** Finds the work in a new plan that need not wait for the silent nodes. */
+  notePlan(node: NodeFacts, status: CollectedStatus, plan: Plan): void {
+    const { ownUntil, silent } = this.waits(node, status);
+    const isCalm = ownUntil === undefined && silent.length === 0;
+    if (isCalm) this.unaffected.reset(isDc(node) ? plan : undefined);
+    this.#exempt = !isCalm && isDc(node) ? this.unaffected.resources(node, plan) : undefined;
+  }
+
+  /** The hold `OWN_GRACE`. */
+  ownWait(node: NodeFacts, status: CollectedStatus): ActionWait | undefined {
+    const until = this.waits(node, status).ownUntil;
+    if (until === undefined) return undefined;
+    const covers = (action: PlanAction): boolean =>
+      action.kind === "fence" || this.#disturbs(node, action);
+    return { nodes: node.view?.quorum.missing ?? [], until, covers };
+  }
+
+  /** The hold `GRACE_PERIOD`. */
+  silenceWait(node: NodeFacts, status: CollectedStatus): ActionWait | undefined {
+    const { silent } = this.waits(node, status);
+    const running = silent.filter(({ isOff }) => !isOff);
+    const awaited = running.length > 0 ? running : silent;
+    const covers = (action: PlanAction): boolean => {
+      if (action.kind === "fence") return isSpared(node, this.silences.get(action.node ?? ""));
       // When its own grace is over, a side without quorum must stop, whomever it still waits for.
-      return isOwn || isDc(node) || ["start", "promote"].includes(action.operation);
-    });
-    if (allowed !== plan) this.heldFor = summaryOf(node, waits);
-    return allowed;
+      const mustWait = isDc(node) || ["start", "promote"].includes(action.operation);
+      return mustWait && this.#disturbs(node, action);
+    };
+    const until = Math.max(...awaited.map((each) => releasedAt(node, each)));
+    return holdActions(
+      awaited.map(({ name }) => name),
+      covers,
+      until,
+    );
+  }
+
+  #disturbs({ definition }: NodeFacts, action: PlanAction): boolean {
+    const id = disturbedBy(action);
+    return id !== undefined && !quickness(definition).quick.has(id) && !this.#exempt?.has(id);
   }
 
   /** Notes a value, and returns whether it differs from the last one of that subject. */

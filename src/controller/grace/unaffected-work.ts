@@ -1,8 +1,7 @@
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { Placement, Plan } from "../../model/reports/plan.ts";
+import type { Placement, Plan, PlanAction } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import { disturbedBy } from "./held-actions.ts";
 
 /**
  * Work that need not wait for a silent node: recovering from a failure, and finishing a change that had
@@ -55,4 +54,13 @@ function byFamily({ definition }: NodeFacts, plan: Plan | undefined): Map<string
     families.get(family)!.push(placement);
   }
   return families;
+}
+
+/**
+ * The id of the resource that an action may disturb. Undefined for probes, monitors and
+ * pseudo-actions.
+ */
+export function disturbedBy({ kind, operation, resource }: PlanAction): string | undefined {
+  const disturbs = kind === "resource" && operation !== "monitor" && resource !== undefined;
+  return disturbs ? resourceIdOf(resource) : undefined;
 }

@@ -1,7 +1,7 @@
 import type { Plan } from "../../model/reports/plan.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
-import { withoutHeld } from "../grace/held-actions.ts";
+import { type ActionWait, holdActions } from "../holds/hold-rules.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { isQuorateAfter } from "../planning/what-if-plans.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
@@ -28,11 +28,12 @@ export function isWindingDown(
   return leaving.length > 0 && !isQuorateAfter(node, store, status, leaving, leaving);
 }
 
-/** While the cluster winds down, no member may leave before the work on all nodes has ended. */
-export function withShutdownsLast(coordinator: Coordinator, plan: Plan): Plan {
-  if (!coordinator.isWindingDown) return plan;
-  const { runner, inherited } = coordinator;
+/** The hold `WINDING_DOWN`: no member may leave before the work on all nodes has ended. */
+export function shutdownsWait(coordinator: Coordinator, plan: Plan): ActionWait | undefined {
+  if (!coordinator.isWindingDown) return undefined;
+  const { runner, inherited, status } = coordinator;
   const work = [...plan.actions, ...runner.inFlight().map(({ action }) => action)];
   const isBusy = inherited.running.length > 0 || work.some(({ kind }) => kind === "resource");
-  return isBusy ? withoutHeld(plan, ({ operation }) => operation === "do_shutdown") : plan;
+  const leaving = isBusy ? status.memberNames().filter((name) => status.isLeaving(name)) : [];
+  return holdActions(leaving, ({ operation }) => operation === "do_shutdown");
 }

@@ -1,10 +1,8 @@
 import type { WallTime } from "../../core/units.ts";
 import type { NoQuorumPolicy } from "../../model/definition/definition.ts";
-import { isActing, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import { peersWithNewerDefinition } from "../definition/definition-gossip.ts";
-import { awaitsRecords } from "../fencing/departures.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
 import { withProperty } from "../settings/cluster-properties.ts";
 import { untilFenced } from "../settings/fencing-priority.ts";
 import { isBarred, underArbitration } from "../settings/quorum-policy.ts";
@@ -13,7 +11,7 @@ import type { CollectedStatus } from "../state/collected-status.ts";
 import type { Peers } from "./peers.ts";
 import { nodesStillReleasing } from "./release-time.ts";
 import { awaitsRestart } from "./restart-grace.ts";
-import { awaitsReunion } from "./short-reunions.ts";
+import { reunionWait } from "./short-reunions.ts";
 
 /** The policy that this node uses for planning as the coordinator. */
 export function policyNow(
@@ -67,30 +65,12 @@ function keepsResources(policy: NoQuorumPolicy): boolean {
   return policy === "ignore" || policy === "freeze";
 }
 
-/** Whether planning is suspended. */
-export function mustWait(
-  node: NodeFacts,
-  peers: Peers,
-  activeDefinition: ActiveDefinition,
-  status: CollectedStatus,
-  fencing: FencingState,
-): boolean {
-  const { view } = node;
-  const { by } = node;
-  if ((!isActing(node) && !activeDefinition.committed) || activeDefinition.leftOutBy !== undefined)
-    return true;
-  if (activeDefinition.isDisputed) return true;
-  // The view gained or lost quorum in this step, so the coordinator role must be updated first.
-  if (by !== undefined && by.acting === view?.quorum.quorate) return true;
-  return awaitsRecords(node, fencing) || awaitsLost(node, peers, status);
-}
-
 /** Whether a lost node may still be running resources, or is about to return. */
 export function awaitsLost(node: NodeFacts, peers: Peers, status: CollectedStatus): boolean {
   return (
     peers.arbitration.isDeciding() ||
     awaitsRestart(peers.restarts) ||
-    awaitsReunion(node, peers.reunions) ||
+    reunionWait(node, peers.reunions) !== undefined ||
     nodesStillReleasing(node, peers.takeovers, status).length > 0
   );
 }

@@ -3,6 +3,7 @@ import type { Instant, Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import { type Wait, waitFor } from "../holds/hold-rules.ts";
 import { leftActiveOn } from "../planning/left-active.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -66,6 +67,12 @@ export class ShortReunions {
     this.#peers.delete(node);
   }
 
+  awaited(now: Instant): string[] {
+    return [...this.#peers].flatMap(([name, { until, returnedAt }]) =>
+      returnedAt === undefined && until > now ? name : [],
+    );
+  }
+
   /** The end of the longest running wait, if any. */
   nextDeadline(now: Instant): Instant | undefined {
     let last: Instant | undefined;
@@ -110,8 +117,10 @@ function logWait({ out }: ThisNode, name: string, waitMs: Millis): void {
   out.push(note("warn", "lost-again", message, { node: name, waitMs, hint }));
 }
 
-export function awaitsReunion(node: NodeFacts, reunions: ShortReunions): boolean {
-  return takesOver(node) && reunions.nextDeadline(node.now) !== undefined;
+/** The hold `LOST_AGAIN`. */
+export function reunionWait(node: NodeFacts, reunions: ShortReunions): Wait | undefined {
+  const until = takesOver(node) ? reunions.nextDeadline(node.now) : undefined;
+  return until === undefined ? undefined : waitFor(reunions.awaited(node.now), until);
 }
 
 /** The wait must not delay stops after a loss of quorum, and fencing has its own loop limit. */

@@ -87,6 +87,10 @@ export class Coordinator {
   get isPlanning(): boolean {
     return this.#making.underWay;
   }
+  /** The time of the next plan, if one is wanted and must wait for the pacer. */
+  get pacedUntil(): Instant | undefined {
+    return this.#stale ? this.#timers.deadline("pace") : undefined;
+  }
   get settled(): boolean {
     return this.#settled;
   }

@@ -3,23 +3,23 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { isLocalAddress } from "../../model/definition/vip-addresses.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import { withoutHeld } from "../grace/held-actions.ts";
+import { type ActionWait, holdActions } from "../holds/hold-rules.ts";
 import type { Coordinator } from "./coordinator.ts";
 
 const BEGINNING: readonly string[] = ["start", "promote"];
 
 /**
- * Delays the return of resources to a node that is still stopping them on an earlier DC's order, as after a
+ * The hold `EARLIER_STOP`. It delays the return of resources to a node that is still stopping them on an earlier DC's order, as after a
  * loss of quorum. The working copies would otherwise stop now, and their start would wait for as long as that stop hangs.
  * The same applies to a restart that is caused only by the copies which that node has yet to stop. Recovery from a
  * failure, and a stop with no start to follow, do not wait.
  */
-export function withoutEarlyReturns(
+export function earlierStopsWait(
   definition: Definition,
   { by, inherited }: Coordinator,
   plan: Plan,
-): Plan {
-  if (by?.acting !== false || !plan.actions.some(isStopOrDemote)) return plan;
+): ActionWait | undefined {
+  if (by?.acting !== false || !plan.actions.some(isStopOrDemote)) return undefined;
   const { waiting } = quickness(definition);
   const familyOf = (instance = "") => waiting.get(resourceIdOf(instance))?.family;
   const busy = new Set(
@@ -27,7 +27,7 @@ export function withoutEarlyReturns(
       .filter((each) => isStopOrDemote(each) && familyOf(each.resource) !== undefined)
       .map(({ resource, node }) => `${familyOf(resource)} ${node}`),
   );
-  if (busy.size === 0) return plan;
+  if (busy.size === 0) return undefined;
   const returning = new Set(
     plan.actions
       .filter(
@@ -46,8 +46,11 @@ export function withoutEarlyReturns(
       (mayStayTwice(plan, resource, current.nodes) ? returning : urgent).add(family);
   }
   for (const family of urgent) returning.delete(family);
-  return withoutHeld(
-    plan,
+  const awaited = inherited.running.filter(
+    (each) => isStopOrDemote(each) && returning.has(familyOf(each.resource)),
+  );
+  return holdActions(
+    new Set(awaited.map(({ node }) => node)),
     (action) => isStopOrDemote(action) && returning.has(familyOf(action.resource)),
   );
 }

@@ -6,6 +6,7 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { RetryInput } from "../contracts/machine-inputs.ts";
+import { type InputWait, waitFor } from "../holds/hold-rules.ts";
 import {
   blockFailures,
   type FailedResource,
@@ -126,15 +127,20 @@ export class FailureRetries {
     this.routine.began(this.#stops);
   }
 
-  /** Adjusts the collected status for the policy engine while a retry is in progress. */
-  prepared(status: ClusterStatus, policy: PolicyDefinition): ClusterStatus {
-    const prepared = withStopsWanted(status, this.#stops);
-    if (this.#tried.length === 0) return prepared;
+  /** Rule 3: the planner's input, in which the stops that are being retried have not failed. */
+  prepared(status: ClusterStatus): ClusterStatus {
+    return withStopsWanted(status, this.#stops);
+  }
+
+  /** Rule 2: the hold `RETRYING`. */
+  wait(policy: PolicyDefinition): InputWait | undefined {
+    const wait = waitFor(new Set(this.#tried.map(({ node }) => node)));
+    if (wait === undefined) return undefined;
     // An operator's change, and its preview, must not wait for the retry.
     const isChanged =
       policy !== this.#ports.policy() ||
       this.#ports.operatorInput.some((each, index) => each !== this.#triedWith[index]);
-    return isChanged ? prepared : { ...prepared, staysPut: true };
+    return isChanged ? undefined : { ...wait, apply: (status) => ({ ...status, staysPut: true }) };
   }
 
   /** The time of a primitive's next retry; undefined if it is not held off. */

@@ -1,6 +1,7 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
+import { type Wait, waitFor } from "../holds/hold-rules.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { BegunStarts } from "./begun-starts.ts";
 import { HeldOrders } from "./held-orders.ts";
@@ -14,8 +15,11 @@ export class StandingParts {
   readonly issued = new IssuedOrders();
   readonly foresight = new Foresight();
 
-  delaysPlans(node: NodeFacts, coordinator: Coordinator): boolean {
-    return this.begun.justAt !== undefined || awaitsStandingOrders(node, coordinator, this.issued);
+  /** The hold `STANDING_ORDERS`. */
+  wait(node: NodeFacts, coordinator: Coordinator): Wait | undefined {
+    if (this.begun.justAt !== undefined) return waitFor([node.self]);
+    if (!awaitsStandingOrders(node, coordinator, this.issued)) return undefined;
+    return waitFor(this.issued.holders(), this.issued.until(node.now));
   }
 
   nextDeadline(node: NodeFacts, coordinator: Coordinator): Instant | undefined {

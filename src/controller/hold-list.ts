@@ -1,0 +1,87 @@
+import {
+  fencingWithoutQuorum,
+  startsWithoutAdmission,
+  unadmittedMembers,
+} from "./admission/acting-limits.ts";
+import { isActing } from "./contracts/node-facts.ts";
+import { returningMembers } from "./fencing/departures.ts";
+import { activates } from "./fencing/overlaps.ts";
+import { staleCopiesWait } from "./fencing/returned-nodes.ts";
+import { type HoldRules, holdActions, waitFor } from "./holds/hold-rules.ts";
+import { shutdownsWait } from "./leadership/wind-down.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
+import { nodesStillReleasing } from "./peers/release-time.ts";
+import { reunionWait } from "./peers/short-reunions.ts";
+import { earlierStopsWait } from "./planning/early-returns.ts";
+import { allRemnants } from "./remnants/remnants.ts";
+
+/**
+ * Every reason why the cluster waits. `model/reports/hold-catalogue.ts` explains each, and `holds/` applies them.
+ *
+ * A new hold needs an entry in that catalogue and a function here. The function may read any part and must change
+ * nothing. Within a stage, the holds apply in this order.
+ */
+export const HOLD_RULES: HoldRules<NodeParts> = {
+  planning: {
+    NO_DEFINITION: ({ node, definition: { active } }) =>
+      (!isActing(node) && !active.committed) || active.leftOutBy !== undefined
+        ? waitFor([node.self])
+        : undefined,
+    STATE_CONFLICT: ({ definition: { active, store } }) =>
+      active.isDisputed ? { nodes: [...store.lost.conflicting.keys()].sort() } : undefined,
+    ROLE_CHANGE: ({ node: { by, view, self } }) =>
+      by !== undefined && by.acting === view?.quorum.quorate ? waitFor([self]) : undefined,
+    RESTARTING: ({ peers }) => waitFor(peers.restarts.awaited.keys()),
+    LETTING_GO: ({ node, peers, planning }) =>
+      waitFor(nodesStillReleasing(node, peers.takeovers, planning.coordinator.status)),
+    TIE_BREAKER: ({ node, peers }) =>
+      peers.arbitration.isDeciding() ? { nodes: node.view?.quorum.missing ?? [] } : undefined,
+    LOST_AGAIN: ({ node, peers }) => reunionWait(node, peers.reunions),
+    QUORUM_MAY_RETURN: ({ node, peers }) =>
+      node.graceMs === 0 && maySoonBeQuorate(node, peers.lostQuorum)
+        ? { nodes: [], until: peers.lostQuorum.waitsUntil(node.definition) }
+        : undefined,
+    RETURNING: ({ node, fencing }) => waitFor(returningMembers(node, fencing)),
+    ADMISSION: ({ admission }) => waitFor(admission.waiting.unrecorded()),
+    STANDING_ORDERS: ({ node, standing, planning }) => standing.wait(node, planning.coordinator),
+  },
+  coordinator: {
+    NO_STATUS: ({ planning }) => waitFor(planning.coordinator.status.missing()),
+    PLAN_RATE: ({ planning: { coordinator } }) =>
+      coordinator.pacedUntil === undefined
+        ? undefined
+        : { nodes: [], until: coordinator.pacedUntil },
+  },
+  input: {
+    NO_MOVES: ({ node, peers, planning }) => {
+      const wait = waitFor(unadmittedMembers(node, peers.ownReport, planning.coordinator.status));
+      return wait && { ...wait, apply: (status) => ({ ...status, staysPut: true }) };
+    },
+    BLOCKED: (parts, policy) => parts.blocks.wait(policy, allRemnants(parts, policy)),
+    RETRYING: ({ retries }, policy) => retries.wait(policy),
+    COUNTED_OFF: ({ node, fencing }) => staleCopiesWait(node, fencing),
+  },
+  actions: {
+    STALE_COPY: (parts) => {
+      const found = allRemnants(parts).filter(({ stale }) => stale.length > 0);
+      const primitives = found.flatMap(({ stale }) => stale);
+      const nodes = found.map(({ node }) => node);
+      return holdActions(nodes, (action) => activates(action, primitives));
+    },
+    EARLIER_STOP: ({ node, planning }, plan) =>
+      earlierStopsWait(node.definition, planning.coordinator, plan),
+    PROBING: ({ admission }) => {
+      const nodes = admission.waiting.probing();
+      return holdActions(nodes, ({ kind, node = "" }) => kind === "fence" && nodes.includes(node));
+    },
+    NOT_ADMITTED: ({ node, peers, planning }) =>
+      startsWithoutAdmission(node, peers.ownReport, planning.coordinator.status),
+    NO_RIGHT_TO_FENCE: ({ node, peers, planning }, plan) =>
+      fencingWithoutQuorum(node, peers.ownReport, planning.coordinator.status, plan),
+    OWN_GRACE: ({ node, grace, planning }) => grace.ownWait(node, planning.coordinator.status),
+    GRACE_PERIOD: ({ node, grace, planning }) =>
+      grace.silenceWait(node, planning.coordinator.status),
+    WINDING_DOWN: ({ planning }, plan) => shutdownsWait(planning.coordinator, plan),
+  },
+};

@@ -1,0 +1,113 @@
+import type { Instant } from "../../core/units.ts";
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Hold, HoldCode, HoldCodesOf } from "../../model/reports/hold-catalogue.ts";
+import type { Plan, PlanAction } from "../../model/reports/plan.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
+import { withoutHeld } from "./held-actions.ts";
+import type { HoldRules, Wait } from "./hold-rules.ts";
+
+/** The actions that one hold has taken out of the last plan. */
+interface HeldActions {
+  readonly code: HoldCodesOf<"actions">;
+  /** The plan as the earlier holds had left it. */
+  readonly plan: Plan;
+  readonly covered: readonly PlanAction[];
+  /** The primitives of these actions and of those that depend on them. */
+  readonly resources: readonly string[];
+}
+
+/**
+ * Applies the holds of `hold-list.ts` on the coordinator, and reports them.
+ */
+export class Holds<Facts> {
+  readonly #node: ThisNode;
+  readonly #rules: HoldRules<Facts>;
+  readonly #facts: Facts;
+  readonly #isSettled: () => boolean;
+  #held: readonly HeldActions[] = [];
+
+  constructor(node: ThisNode, rules: HoldRules<Facts>, facts: Facts, isSettled: () => boolean) {
+    this.#node = node;
+    this.#rules = rules;
+    this.#facts = facts;
+    this.#isSettled = isSettled;
+  }
+
+  /** Whether no plan may be made now. */
+  get suspendsPlanning(): boolean {
+    return Object.values(this.#rules.planning).some((rule) => rule(this.#facts) !== undefined);
+  }
+
+  /** The planner's input with all restrictions. */
+  prepare(status: ClusterStatus, policy: PolicyDefinition): ClusterStatus {
+    return Object.values(this.#rules.input).reduce(
+      (prepared, rule) => rule(this.#facts, policy)?.apply(prepared) ?? prepared,
+      status,
+    );
+  }
+
+  /** The part of a plan that may be carried out now; the same object if that is all of it. */
+  restrict(whole: Plan): Plan {
+    const held: HeldActions[] = [];
+    let plan = whole;
+    for (const [code, rule] of entriesOf(this.#rules.actions)) {
+      const wait = rule(this.#facts, plan);
+      const covered = wait === undefined ? [] : plan.actions.filter((each) => wait.covers(each));
+      if (covered.length === 0) continue;
+      const { rest, removed } = withoutHeld(plan, covered);
+      const ids = removed.flatMap(({ resource }) => (resource ? resourceIdOf(resource) : []));
+      held.push({ code, plan, covered, resources: [...new Set(ids)].sort() });
+      plan = rest;
+    }
+    this.#held = held;
+    return plan;
+  }
+
+  /** The holds in force on the coordinator. The first ones delay the most. */
+  list(policy: PolicyDefinition): Hold[] {
+    const { planning, coordinator, input, actions } = this.#rules;
+    const facts = this.#facts;
+    if (this.#node.by === undefined) return [];
+    const suspending = this.#isSettled() ? [] : entriesOf({ ...planning, ...coordinator });
+    return [
+      ...suspending.flatMap(([code, rule]) => this.#hold(code, rule(facts))),
+      ...this.#held.flatMap(({ code, plan, resources }) =>
+        this.#hold(code, actions[code](facts, plan), resources),
+      ),
+      ...entriesOf(input).flatMap(([code, rule]) => {
+        const wait = rule(facts, policy);
+        return this.#hold(code, wait, wait?.resources);
+      }),
+    ];
+  }
+
+  #hold(code: HoldCode, wait: Wait | undefined, resources?: readonly string[]): Hold[] {
+    return wait === undefined ? [] : [holdOf(this.#node.now, code, wait, resources)];
+  }
+
+  /** Whether one of these holds has delayed a part of the last plan. */
+  hasHeld(...codes: readonly HoldCode[]): boolean {
+    return this.#held.some(({ code }) => codes.includes(code));
+  }
+}
+
+/** A wait as it is reported. */
+export function holdOf(
+  now: Instant,
+  code: HoldCode,
+  { nodes, until }: Wait,
+  resources?: readonly string[],
+): Hold {
+  return {
+    code,
+    nodes,
+    ...(resources !== undefined && { resources }),
+    ...(until !== undefined && { leftMs: Math.max(0, Math.round(until - now)) }),
+  };
+}
+
+export function entriesOf<Key extends string, Value>(table: Record<Key, Value>): [Key, Value][] {
+  return Object.entries(table) as [Key, Value][];
+}
