@@ -1,12 +1,10 @@
 import type { Millis } from "../core/units.ts";
 import { warning } from "../health/warning.ts";
-import type { TransitionWait } from "../model/reports/status-codes.ts";
 import type { NodeReport, StatusReport, StatusWarning } from "../model/reports/status-report.ts";
 import { TIMELINE_KEPT } from "../model/reports/timeline-retention.ts";
 import { nodeWords } from "../model/text/status-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isDc } from "./contracts/node-facts.ts";
-import { releasedAt } from "./grace/grace.ts";
 import { isSpared, lostAt } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { isResponsibleFor } from "./settle-grace.ts";
@@ -43,20 +41,6 @@ function withSilence(parts: NodeParts, row: NodeReport): NodeReport {
     grace: { silentMs, leftMs: Math.round(lostAt(node, silence) - node.now) },
   };
   return { ...row, why, detail: nodeWords(why) ?? null };
-}
-
-/** The wait that holds back a part of the plan, if any. */
-export function graceWait({ node, grace, planning }: NodeParts): TransitionWait | undefined {
-  if (grace.heldFor === undefined) return undefined;
-  const { ownUntil, silent } = grace.waits(node, planning.coordinator.status);
-  if (ownUntil !== undefined) {
-    const nodes = node.view?.quorum.missing ?? [];
-    return { code: "OWN_GRACE", nodes, leftMs: Math.round(ownUntil - node.now) };
-  }
-  const awaited = silent.filter(({ isOff }) => !isOff);
-  if (awaited.length === 0) return undefined;
-  const leftMs = Math.round(Math.max(...awaited.map((each) => releasedAt(node, each))) - node.now);
-  return { code: "GRACE_PERIOD", nodes: awaited.map(({ name }) => name).sort(), leftMs };
 }
 
 export function graceWarnings({ node, grace }: NodeParts): StatusWarning[] {

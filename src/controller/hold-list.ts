@@ -1,11 +1,14 @@
 import {
   fencingWithoutQuorum,
+  needsAdmission,
   startsWithoutAdmission,
   unadmittedMembers,
 } from "./admission/acting-limits.ts";
 import { isActing } from "./contracts/node-facts.ts";
+import type { NodeOrder } from "./contracts/node-message.ts";
 import { returningMembers } from "./fencing/departures.ts";
 import { activates } from "./fencing/overlaps.ts";
+import { mayStart } from "./fencing/own-watchdog.ts";
 import { staleCopiesWait } from "./fencing/returned-nodes.ts";
 import { type HoldRules, holdActions, waitFor } from "./holds/hold-rules.ts";
 import { shutdownsWait } from "./leadership/wind-down.ts";
@@ -84,4 +87,25 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
       grace.silenceWait(node, planning.coordinator.status),
     WINDING_DOWN: ({ planning }, plan) => shutdownsWait(planning.coordinator, plan),
   },
+  orders: {
+    PAUSED: ({ node, fencing }, order) => fencing.stale.orderWait(node, order),
+    LEAVING: ({ node, leadership }, order) =>
+      leadership.leave.isReleased && isStart(order)
+        ? { nodes: [node.self], refusal: "is about to leave" }
+        : undefined,
+    NOT_JOINED: ({ node, peers }, order) =>
+      !peers.ownReport.isAdmitted && order.kind === "execute" && needsAdmission(node, order.request)
+        ? { nodes: [node.self], refusal: "has not joined a quorum yet" }
+        : undefined,
+    WATCHDOG: ({ node, planning, fencing }, order) =>
+      isStart(order) && !mayStart(node, planning.executor, fencing)
+        ? waitFor([node.self])
+        : undefined,
+  },
 };
+
+const STARTING: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
+
+function isStart(order: NodeOrder): boolean {
+  return order.kind === "execute" && STARTING.has(order.request.operation);
+}

@@ -1,8 +1,7 @@
 import { parseRaftMessage } from "../consensus/raft-codec.ts";
-import { needsAdmission } from "./admission/acting-limits.ts";
 import type { RestartInput } from "./contracts/machine-inputs.ts";
 import { isQuorate } from "./contracts/node-facts.ts";
-import type { Coordination, NodeMessage, NodeOrder } from "./contracts/node-message.ts";
+import type { Coordination, NodeMessage } from "./contracts/node-message.ts";
 import { concernsHealth } from "./contracts/status-delta.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
@@ -10,7 +9,7 @@ import { keepOwnState } from "./definition/state-conflict.ts";
 import { acceptLoss } from "./definition/state-recovery.ts";
 import { settleDepartures } from "./fencing/departures.ts";
 import { handleUnfenceReply, unfenceHere } from "./fencing/node-unfencing.ts";
-import { handleSelfFenceOrder, mayStart } from "./fencing/own-watchdog.ts";
+import { handleSelfFenceOrder } from "./fencing/own-watchdog.ts";
 import { handleStillActive, settleReturns } from "./fencing/returned-nodes.ts";
 import { handleSelfFenceReply } from "./fencing/watchdog-fencing.ts";
 import { type HostLoad, reportLoad } from "./host/node-load.ts";
@@ -24,7 +23,7 @@ import { notePeerClock } from "./peers/node-trust.ts";
 import { sendAwaitedNodes } from "./peers/restart-grace.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
-import { answeredAlready, sendStandingResults } from "./standing/begun-starts.ts";
+import { sendStandingResults } from "./standing/begun-starts.ts";
 import { handleStandingOrders, reportDueStarts } from "./standing/held-orders.ts";
 import { handleOrdersHeld } from "./standing/issued-orders.ts";
 import { acceptConfirmation } from "./takeover/confirmations.ts";
@@ -52,7 +51,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       receiveCollect(parts, from, message.by);
       break;
     case "order":
-      receiveOrder(parts, from, message);
+      parts.orders.receive(from, message);
       break;
     case "standing":
     case "standing-lease":
@@ -83,6 +82,9 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
     case "clock":
       notePeerClock(node, peers.trust, from, message.wall);
       break;
+    case "holds":
+      coordinator.status.setHolds(from, message.holds);
+      break;
     case "load":
       node.events.add("coordinator", { kind: "load", node: from, part: message.part });
       break;
@@ -111,24 +113,6 @@ function receiveDeviceCall(
   else if (message.step === "ready" || message.step === "result")
     fencing.calls.receive(node, from, message);
   else fencing.delegated.receive(node, from, message);
-}
-
-function receiveOrder(
-  parts: NodeParts,
-  from: string,
-  message: Extract<NodeMessage, { t: "order" }>,
-): void {
-  const { node, fencing } = parts;
-  const { executor } = parts.planning;
-  const { by, order } = message;
-  if (fencing.stale.holdsOrder(node.definition, order, () => receive(parts, from, message))) return;
-  if (isTooLate(parts.leadership.leave, order)) refuse(node, from, message, "is about to leave");
-  else if (isTooEarly(parts, order)) refuse(node, from, message, "has not joined a quorum yet");
-  else if (isStart(order) && !mayStart(node, executor, fencing)) {
-    fencing.heldStarts.push({ from, message });
-  } else if (!answeredAlready(node, executor, parts.standing.begun, from, message)) {
-    node.events.add("member", { kind: "order", from, by, order });
-  }
 }
 
 /** Handles messages about a node that is off, or is to be. */
@@ -271,45 +255,6 @@ function resendLoadAndLeave(
 ): void {
   if (load.part !== 1) reportLoad(node, load);
   if (leave.active) askToLeave(node, leave, activeDefinition, planning);
-}
-
-/** Runs the starts that waited for this node's watchdog. Returns whether there were any. */
-export function releaseStarts(parts: NodeParts): boolean {
-  const { node } = parts;
-  const held = parts.fencing.heldStarts;
-  if (held.length === 0 || !mayStart(node, parts.planning.executor, parts.fencing)) return false;
-  parts.fencing.heldStarts = [];
-  for (const { from, message } of held) receive(parts, from, message);
-  return true;
-}
-
-/** A node that is recorded as gone starts nothing, even for a coordinator that does not know yet. */
-function isTooLate(leave: LeaveSequence, order: NodeOrder): boolean {
-  return leave.isReleased && isStart(order);
-}
-
-/** The others may count this node as off. An acting coordinator may not know that yet. */
-function isTooEarly({ node, peers }: NodeParts, order: NodeOrder): boolean {
-  return (
-    !peers.ownReport.isAdmitted && order.kind === "execute" && needsAdmission(node, order.request)
-  );
-}
-
-function isStart(order: NodeOrder): boolean {
-  return order.kind === "execute" && STARTING.has(order.request.operation);
-}
-
-const STARTING: ReadonlySet<string> = new Set(["start", "promote", "migrate_from"]);
-
-function refuse(
-  node: ThisNode,
-  from: string,
-  { by, order }: Extract<NodeMessage, { t: "order" }>,
-  why: string,
-): void {
-  if (order.kind !== "execute") return;
-  const detail = `${node.self} ${why}`;
-  node.send(from, { t: "done", by, key: order.request.key, ok: false, detail });
 }
 
 /** Handles a report to the coordinator. A member may report only about itself. */

@@ -10,9 +10,10 @@ import type { NodeOptions } from "./contracts/node-start.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
-import { Grace, summaryOf } from "./grace/grace.ts";
+import { Grace } from "./grace/grace.ts";
 import type { HoldRules } from "./holds/hold-rules.ts";
 import { Holds } from "./holds/holds.ts";
+import { WaitingOrders } from "./holds/waiting-orders.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
 import { isWindingDown } from "./leadership/wind-down.ts";
@@ -29,6 +30,7 @@ import { retryPorts } from "./retries/retry-ports.ts";
 import { withAgentFacts } from "./settings/fencer-settings.ts";
 import { fencingLimit } from "./settings/fencing-limit.ts";
 import { mayExcludeRunningNode } from "./settings/voting-rules.ts";
+import { answeredAlready } from "./standing/begun-starts.ts";
 import { StandingParts } from "./standing/standing-parts.ts";
 import { OrderExecutor } from "./state/order-executor.ts";
 import { ForcedTakeovers } from "./takeover/forced-takeovers.ts";
@@ -51,6 +53,7 @@ export class NodeParts {
   readonly grace = new Grace();
   readonly standing = new StandingParts();
   readonly holds: Holds<NodeParts>;
+  readonly orders: WaitingOrders<NodeParts>;
   readonly blocks: ClusterBlocks;
   readonly retries: FailureRetries;
   readonly requests: Requests;
@@ -91,6 +94,13 @@ export class NodeParts {
     this.planning = new Planning(this.#coordinatorContext(options), executor, options.timeZone);
     const activeDefinition = this.definition.active;
     this.holds = new Holds<NodeParts>(node, rules, this, () => this.planning.coordinator.settled);
+    this.orders = new WaitingOrders<NodeParts>(node, {
+      ...{ rules: rules.orders, facts: this, executor },
+      execute: (from, message) => {
+        if (answeredAlready(node, executor, this.standing.begun, from, message)) return;
+        node.events.add("member", { kind: "order", from, by: message.by, order: message.order });
+      },
+    });
     this.blocks = new ClusterBlocks(node, this.planning.coordinator.status);
     this.retries = new FailureRetries(
       retryPorts(node, activeDefinition, this.planning.coordinator, this.blocks),
@@ -120,10 +130,7 @@ export class NodeParts {
       restrict: (plan) => {
         this.grace.notePlan(node, status(), plan);
         // First, or the stop of an address would be held together with a predecessor.
-        const allowed = this.holds.restrict(withSurplusAddressesFirst(plan));
-        const isHeld = this.holds.hasHeld("OWN_GRACE", "GRACE_PERIOD");
-        this.grace.heldFor = isHeld ? summaryOf(node, this.grace.waits(node, status())) : undefined;
-        return allowed;
+        return this.holds.restrict(withSurplusAddressesFirst(plan));
       },
       isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,

@@ -4,8 +4,8 @@ import type { Membership } from "../membership/membership.ts";
 import type { SplitArbitration } from "../membership/split-arbitration.ts";
 import { type ClusterStatus, JOINED } from "../model/cluster/cluster-status.ts";
 import { tieBreakerWords } from "../model/cluster/tie-breaker-finding.ts";
+import { holdWords, isDelaying } from "../model/reports/hold-catalogue.ts";
 import type { Plan } from "../model/reports/plan.ts";
-import type { TransitionWait } from "../model/reports/status-codes.ts";
 import type {
   PendingOperation,
   StatusReport,
@@ -14,22 +14,19 @@ import type {
 } from "../model/reports/status-report.ts";
 import { TIMELINE_KEPT } from "../model/reports/timeline-retention.ts";
 import { quorumWords } from "../model/text/quorum-words.ts";
-import { transitionWaitWords } from "../model/text/status-words.ts";
 import type { Question } from "./contracts/coordinator-ports.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "./contracts/node-facts.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { conflictWarnings } from "./definition/state-conflict.ts";
 import { stateWarnings } from "./definition/state-recovery.ts";
 import { unfencedAttributes } from "./fencing/node-unfencing.ts";
-import { graceWait, graceWarnings, withGrace } from "./grace-report.ts";
+import { graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { elsewhereWarnings, nameConflictWarning } from "./peers/duplicate-name.ts";
 import { contactReport } from "./peers/node-contact.ts";
 import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
 import { noQuorumPolicyOf, policyNow } from "./peers/planning-gate.ts";
-import { nodesStillReleasing, type Takeovers } from "./peers/release-time.ts";
-import type { Restarts } from "./peers/restart-grace.ts";
 import { remnantNames, remnantsOn } from "./remnants/remnants.ts";
 import { withAbsentNodes } from "./reports/absent-nodes.ts";
 import { alertWarnings } from "./reports/alert-reports.ts";
@@ -205,7 +202,6 @@ function tieBreakerReport(
 
 function transitionReport(parts: NodeParts): TransitionReport {
   const { node } = parts;
-  const { restarts, takeovers } = parts.peers;
   const { coordinator } = parts.planning;
   const inFlight = coordinator.runner.inFlight();
   const running = inFlight.map(
@@ -223,48 +219,22 @@ function transitionReport(parts: NodeParts): TransitionReport {
     if (lastRun === undefined || timeoutMs === undefined) continue;
     running.push({ operation, node: name, resource, since: lastRun * 1_000, timeoutMs });
   }
-  const waitsFor =
-    node.by === undefined
-      ? undefined
-      : (awaitedBy(node, restarts, takeovers, coordinator.status) ??
-        graceWait(parts) ??
-        probingWait(parts));
+  const { policy } = parts.definition.active.policy(node.cib, node.wall());
+  const ofMembers = node.by === undefined ? [] : coordinator.status.holds();
+  const holds = [...parts.holds.list(policy), ...ofMembers];
+  const first = holds.find(isDelaying);
   const total = coordinator.plan?.actions.length ?? 0;
   return {
-    state:
-      coordinator.settled || node.by === undefined
-        ? "idle"
-        : waitsFor !== undefined
-          ? "waiting"
-          : "running",
+    state: coordinator.settled || node.by === undefined ? "idle" : first ? "waiting" : "running",
     id: coordinator.transitionId === 0 ? null : coordinator.transitionId,
     startedAt: coordinator.settled ? null : (node.incidents.startedAt ?? null),
     done: coordinator.settled ? total : Math.max(0, total - running.length),
     total,
     running,
-    waitingFor: waitsFor === undefined ? null : (transitionWaitWords(waitsFor) ?? null),
-    ...(waitsFor === undefined ? {} : { waitsFor }),
+    waitingFor: (first && holdWords(first)) ?? null,
+    ...(first && { waitsFor: first }),
+    ...(holds.length > 0 && { holds }),
   };
-}
-
-function probingWait({ admission }: NodeParts): TransitionWait | undefined {
-  const nodes = admission.waiting.probing();
-  return nodes.length === 0 ? undefined : { code: "PROBING", nodes };
-}
-
-/** The reason why planning is suspended, if any. */
-function awaitedBy(
-  node: NodeFacts,
-  restarts: Restarts,
-  takeovers: Takeovers,
-  status: CollectedStatus,
-): TransitionWait | undefined {
-  const restarting = [...restarts.awaited.keys()].sort();
-  if (restarting.length > 0) return { code: "RESTARTING", nodes: restarting };
-  const lost = nodesStillReleasing(node, takeovers, status);
-  if (lost.length > 0) return { code: "LETTING_GO", nodes: lost };
-  const missing = status.missing();
-  return missing.length > 0 ? { code: "NO_STATUS", nodes: missing } : undefined;
 }
 
 function warnings(parts: NodeParts, coordinatorName: string | undefined): StatusWarning[] {

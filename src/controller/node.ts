@@ -21,11 +21,11 @@ import { settleOwnWatchdog } from "./fencing/own-watchdog.ts";
 import { settleReturns } from "./fencing/returned-nodes.ts";
 import { settleFencing } from "./fencing/settle-fencing.ts";
 import { nextWatchdogDeadline, settleWatchdogs } from "./fencing/watchdog-fencing.ts";
+import { HOLD_RULES } from "./hold-list.ts";
 import { settleAddresses } from "./host/host-addresses.ts";
 import { configureChecks } from "./host/host-checks.ts";
 import { settleAttachment } from "./leadership/coordinator-link.ts";
-import { HOLD_RULES } from "./hold-list.ts";
-import { receive, releaseStarts } from "./message-dispatch.ts";
+import { receive } from "./message-dispatch.ts";
 import { NodeParts } from "./node-parts.ts";
 import { endCutOff } from "./peers/cut-off.ts";
 import { nameConflictWarning } from "./peers/duplicate-name.ts";
@@ -149,6 +149,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.grace.nextDeadline(node),
       parts.standing.nextDeadline(node, parts.planning.coordinator),
       nextWatchdogDeadline(node, parts.fencing),
+      parts.holds.nextDeadline(),
       parts.retries.nextDeadline(),
       parts.requests.nextDeadline(),
       parts.reports.sharing.nextDeadline(),
@@ -223,6 +224,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     settleAddressRights(parts);
     this.#takeEvents();
     settleOwnWatchdog(node, executor, parts.fencing, {
+      isAwaited: parts.orders.has("WATCHDOG"),
       havePeersLeft: parts.grace.own.havePeersLeft,
       isStuckOutside: parts.peers.ownReport.isStuck && node.view?.isWaiting === true,
     });
@@ -233,13 +235,16 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.definition.offline.reconcile(node, coordinator.status, parts.definition.active.moved);
     settleTrust(node, trust, coordinator.status);
     this.#takeEvents();
+    parts.holds.reconcile();
+    this.#takeEvents();
     askForLease(node, executor, parts.standing.held);
     settleIssued(node, parts.peers, coordinator, parts.standing.issued);
     this.#takeEvents();
     reconcileHealth(parts);
     this.#takeEvents();
-    const isReleased = releaseStarts(parts);
-    if (isReleased || this.#isUnsettled || node.toSelf.length > 0) this.#settle();
+    parts.orders.reconcile();
+    this.#takeEvents();
+    if (this.#isUnsettled || node.toSelf.length > 0) this.#settle();
     this.#advertise();
     const exitAt = node.out.findIndex(({ kind }) => kind === "exit");
     if (exitAt < 0) return;

@@ -8,7 +8,6 @@ import { isDc, isQuorate } from "./contracts/node-facts.ts";
 import type { Silence, ThisNode } from "./contracts/this-node.ts";
 import { listeningMs } from "./definition/listening.ts";
 import { listenMs } from "./fencing/stale-copies.ts";
-import { summaryOf } from "./grace/grace.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { nodesStillReleasing } from "./peers/release-time.ts";
@@ -43,10 +42,6 @@ export function settleGrace(parts: NodeParts): void {
   ]);
   for (const silence of judged) reportLoss(node, silence);
   noteReleaseWait(parts);
-  if (grace.heldFor !== undefined && grace.heldFor !== summaryOf(node, waits)) {
-    grace.heldFor = undefined;
-    node.events.add("coordinator", { kind: "replan", reason: "a grace period has ended" });
-  }
 }
 
 /** Tells the timeline which unfenced nodes are being given time to stop their resources. */

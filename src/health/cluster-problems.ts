@@ -1,6 +1,7 @@
 import { clockText } from "../core/time-text.ts";
+import { holdWords } from "../model/reports/hold-catalogue.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
-import { quorumWaitWords, transitionWaitWords } from "../model/text/status-words.ts";
+import { quorumWaitWords } from "../model/text/status-words.ts";
 import { quorumAdvice } from "./node-problems.ts";
 import type { Problem } from "./problem.ts";
 import { problem } from "./problem.ts";
@@ -44,7 +45,7 @@ export function transitionWait({
   waitsFor,
   waitingFor,
 }: StatusReport["transition"]): string | null {
-  return (waitsFor === undefined ? undefined : transitionWaitWords(waitsFor)) ?? waitingFor;
+  return (waitsFor === undefined ? undefined : holdWords(waitsFor)) ?? waitingFor;
 }
 
 function tieBreakerProblems(breaker: StatusReport["quorum"]["tieBreaker"]): Problem[] {

@@ -6,6 +6,7 @@ import { HOST_ENTRIES } from "../health/catalogue/host-entries.ts";
 import { NODE_ENTRIES } from "../health/catalogue/node-entries.ts";
 import { RESOURCE_ENTRIES } from "../health/catalogue/resource-entries.ts";
 import { SERVICE_ENTRIES } from "../health/catalogue/service-entries.ts";
+import { HOLDS } from "../model/reports/hold-catalogue.ts";
 import { METRICS } from "../monitoring/metric-table.ts";
 
 const PROBLEMS = `# Problems
@@ -15,6 +16,15 @@ and impact; the tables give the worst case of both. The remedies are examples: \
 
 Warnings about the definition keep their codes from \`paceline config check\`, such as \`FENCING_DISABLED\`. Codes in lower case,
 such as \`order-loop\`, are the planner's notices about a constraint or an option that it cannot use.
+`;
+
+const HOLDS_INTRO = `## Holds
+
+A hold is a reason why the cluster waits before it does what the definition asks for. \`paceline status\` and \`paceline explain\`
+say what it waits for, and \`transition.holds\` in \`paceline status --json\` lists all holds with their nodes and resources.
+
+The stage says what is delayed. With \`planning\`, no plan is made. With \`input\`, the plan avoids certain nodes or moves. With
+\`actions\`, a part of the plan waits. With \`orders\`, a node delays or refuses an operation.
 `;
 
 const SECTIONS = {
@@ -38,7 +48,13 @@ export function problemsPage(): string {
       });
     return `## ${title}\n\n${table(["code", "severity", "impact", "meaning", "remedy"], rows)}`;
   });
-  return [PROBLEMS, ...sections].join("\n");
+  const holds = Object.entries(HOLDS).map(([code, { stage, reason }]) => [
+    `\`${code}\``,
+    stage,
+    reason,
+  ]);
+  const waits = `${HOLDS_INTRO}\n${table(["code", "stage", "reason"], holds)}`;
+  return [PROBLEMS, ...sections, waits].join("\n");
 }
 
 /** The text of the manual page `metrics`. */

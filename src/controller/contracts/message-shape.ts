@@ -85,6 +85,9 @@ const SHAPES: Readonly<Record<string, Check>> = {
   "choose-state": has({ author: isText }),
   "former-records": has({ takeovers: listOf(isText), changed: optional(valuesOf(isText)) }),
   recovery: isRecoveryMessage,
+  holds: has({
+    holds: listOf(has({ code: isText, nodes: listOf(isText), resources: listOf(isText) })),
+  }),
   clock: has({ wall: isNumber }),
   load: has({ part: isNumber }),
   "back-soon": has({ forMs: isInteger }),

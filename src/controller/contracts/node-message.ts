@@ -7,6 +7,7 @@ import type {
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Failback } from "../../model/definition/failback.ts";
 import type { ControlReply, ControlRequest, TimelineEntry } from "../../model/reports/control.ts";
+import type { Hold } from "../../model/reports/hold-catalogue.ts";
 import type { NodeCommand } from "../../transition/transition-events.ts";
 import type { StandingCause } from "../timeline/incident-recorder.ts";
 import type { DeviceMessage } from "./device-message.ts";
@@ -117,6 +118,8 @@ export type NodeMessage =
       readonly takeovers: readonly string[];
       readonly changed?: Readonly<Record<string, string>>;
     }
+  /** Member to coordinator: the holds that delay its orders, for the status. Release 0.4 ignores this message. */
+  | { readonly t: "holds"; readonly holds: readonly Hold[] }
   /** Member to coordinator: the member's wall clock. */
   | { readonly t: "clock"; readonly wall: number }
   /** Member to coordinator: the share of the usual work that the member's load allows. */

@@ -71,12 +71,6 @@ interface OwnRun {
   readonly key: string;
 }
 
-/** A delayed start order and its sender. */
-export interface HeldStart {
-  readonly from: string;
-  readonly message: Extract<NodeMessage, { t: "order" }>;
-}
-
 interface Failures {
   readonly count: number;
   readonly id: string;
@@ -174,8 +168,6 @@ export class FencingState {
   /** For lost nodes that are being fenced: the time since which their watchdogs have not been fed. */
   readonly unfedSince = new Map<string, Instant>();
   waitsSettledAt: Instant = Number.NEGATIVE_INFINITY;
-  /** Starts that wait until the watchdog is armed. */
-  heldStarts: HeldStart[] = [];
   /** Waits for the watchdogs of others, by device run. */
   readonly waits = new Map<number, WatchdogWait>();
   readonly told = new Set<string>();

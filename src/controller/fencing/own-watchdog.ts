@@ -20,7 +20,11 @@ export function settleOwnWatchdog(
   node: ThisNode,
   executor: OrderExecutor,
   fencing: FencingState,
-  { havePeersLeft, isStuckOutside }: Record<"havePeersLeft" | "isStuckOutside", boolean>,
+  {
+    havePeersLeft,
+    isStuckOutside,
+    isAwaited,
+  }: Record<"havePeersLeft" | "isStuckOutside" | "isAwaited", boolean>,
 ): void {
   const { definition } = node;
   const { selfFence, afterDisarming } = fencing;
@@ -35,7 +39,7 @@ export function settleOwnWatchdog(
     quorate: isQuorate(node),
     idle: !isActive && executor.load() === 0,
     runsNothing: !isActive,
-    asked: fencing.heldStarts.length > 0 || fencing.stale.isCountedOff,
+    asked: isAwaited || fencing.stale.isCountedOff,
     isInGrace: node.isInGrace,
     // A DC that has heard this node's report relies on the reset.
     servesDc: executor.servesDc || isStuckOutside,

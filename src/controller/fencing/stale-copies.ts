@@ -6,8 +6,10 @@ import { lossBound } from "../../model/cluster/watchdog-times.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { operationLimits } from "../../policy/operation-limits.ts";
+import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage, NodeOrder, StaleRemedy } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import type { OrderWait } from "../holds/hold-rules.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
@@ -50,7 +52,8 @@ export class StaleCopies {
   /** When to stop the resources if this node still runs. */
   #stopAt: Instant | undefined;
   #activeAtLastStop = 0;
-  #orders: (() => void)[] = [];
+  /** Counts the times at which all waiting orders became obsolete. */
+  #round = 0;
   #stopAll: (() => void) | undefined;
 
   /** This node has learned that it was recorded as off during this boot, and may not join yet. */
@@ -91,19 +94,19 @@ export class StaleCopies {
   /** A DC plans nothing for a node that is recorded as off, so its orders are safe. Earlier ones are obsolete. */
   collectedByDc(): void {
     this.#listensUntil = undefined;
-    this.#orders = [];
+    this.#round += 1;
   }
 
-  /** Returns true if the order must wait. `retry` is then called later, unless the order becomes obsolete. */
-  holdsOrder(definition: Definition, order: NodeOrder, retry: () => void): boolean {
-    if (!this.#isHolding || order.kind !== "execute") return false;
+  /** The hold `PAUSED`. */
+  orderWait({ definition, self }: NodeFacts, order: NodeOrder): OrderWait | undefined {
+    if (!this.#isHolding || order.kind !== "execute") return undefined;
     const { operation, resource } = order.request;
-    if (operation === "monitor" || !requiresFencing(definition, resource)) return false;
-    this.#orders.push(retry);
-    return true;
+    if (operation === "monitor" || !requiresFencing(definition, resource)) return undefined;
+    const round = this.#round;
+    return { nodes: [self], isObsolete: () => round !== this.#round };
   }
 
-  /** Like `holdsOrder`, for the stop of all resources that the node begins by itself. */
+  /** Returns true if the stop of all resources that the node begins by itself must wait. `retry` is then called later. */
   holdsStopAll(retry: () => void): boolean {
     const isHeld = this.#isHolding && this.#remedy !== "stop";
     if (isHeld) this.#stopAll = retry;
@@ -134,7 +137,6 @@ export class StaleCopies {
     }
     this.#resolve(node, executor, selfFence);
     if (this.#isHolding && this.#remedy !== "stop") return;
-    if (!this.#isHolding) for (const retry of this.#orders.splice(0)) node.events.later(retry);
     this.#stopAll?.();
     this.#stopAll = undefined;
   }
@@ -148,7 +150,7 @@ export class StaleCopies {
       const stopped = stoppedWithin(node, executor, ageMs);
       node.send(from, { t: "still-active", id, resources, stopped });
       this.#question = this.#remedy = this.#stopAt = undefined;
-      this.#orders = [];
+      this.#round += 1;
       return;
     }
     if (this.#remedy === undefined && isStartingUp(node, executor, selfFence, resources)) return;

@@ -43,8 +43,6 @@ export class Grace {
   readonly proof = new PowerProof();
   readonly flapping = new Flapping();
   readonly unaffected = new UnaffectedWork();
-  /** The waits that held back a part of the last plan; undefined if nothing was held. */
-  heldFor: string | undefined;
   /** The primitives on which the last plan may act although a node is silent. */
   #exempt: ReadonlySet<string> | undefined;
   /** Deadlines up to this time have been acted on. */
@@ -149,9 +147,4 @@ export class Grace {
 export function releasedAt(node: NodeFacts, silence: Silence): Instant {
   const at = lostAt(node, silence);
   return Number.isFinite(at) ? at + releaseDelayMs(node.definition) : at;
-}
-
-/** A text that changes whenever one of the waits ends. */
-export function summaryOf(node: NodeFacts, { ownUntil, silent }: GraceWaits): string {
-  return [ownUntil, ...silent.map((each) => `${each.name} ${isSpared(node, each)}`)].join();
 }

@@ -3,6 +3,7 @@ import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { HoldCodesOf } from "../../model/reports/hold-catalogue.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
+import type { NodeOrder } from "../contracts/node-message.ts";
 
 /** What a hold waits for. The function of a hold returns undefined while there is nothing to wait for. */
 export interface Wait {
@@ -20,6 +21,13 @@ export interface InputWait extends Wait {
 export interface ActionWait extends Wait {
   /** Whether the action is left out of the plan. Those that depend on it are left out too. */
   covers(action: PlanAction): boolean;
+}
+
+export interface OrderWait extends Wait {
+  /** The order is refused with this reason, which follows the node's name. Otherwise it is kept until the wait ends. */
+  readonly refusal?: string;
+  /** Whether a kept order must be dropped. */
+  isObsolete?(): boolean;
 }
 
 /** The holds that the coordinator applies by itself, and that are only reported here. */
@@ -42,6 +50,10 @@ export interface HoldRules<Facts> {
   readonly actions: Record<
     HoldCodesOf<"actions">,
     (facts: Facts, plan: Plan) => ActionWait | undefined
+  >;
+  readonly orders: Record<
+    HoldCodesOf<"orders">,
+    (facts: Facts, order: NodeOrder) => OrderWait | undefined
   >;
 }
 

@@ -1,3 +1,4 @@
+import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
@@ -20,6 +21,9 @@ interface HeldActions {
 
 /**
  * Applies the holds of `hold-list.ts` on the coordinator, and reports them.
+ *
+ * A hold has no state, timer or trigger of its own. This part asks its function again after each step and at its
+ * deadline, and has the coordinator plan when the wait has ended.
  */
 export class Holds<Facts> {
   readonly #node: ThisNode;
@@ -27,6 +31,8 @@ export class Holds<Facts> {
   readonly #facts: Facts;
   readonly #isSettled: () => boolean;
   #held: readonly HeldActions[] = [];
+  #wasSuspended = false;
+  #deadline: Instant | undefined;
 
   constructor(node: ThisNode, rules: HoldRules<Facts>, facts: Facts, isSettled: () => boolean) {
     this.#node = node;
@@ -87,9 +93,32 @@ export class Holds<Facts> {
     return wait === undefined ? [] : [holdOf(this.#node.now, code, wait, resources)];
   }
 
-  /** Whether one of these holds has delayed a part of the last plan. */
-  hasHeld(...codes: readonly HoldCode[]): boolean {
-    return this.#held.some(({ code }) => codes.includes(code));
+  reconcile(): void {
+    const { by, events, now } = this.#node;
+    const isWaiting = by !== undefined && !this.#isSettled();
+    const suspending = Object.values(isWaiting ? this.#rules.planning : {}) as ((
+      facts: Facts,
+    ) => Wait | undefined)[];
+    const waits = suspending.flatMap((rule) => rule(this.#facts) ?? []);
+    if (isWaiting && this.#wasSuspended && waits.length === 0)
+      events.add("coordinator", { kind: "tick" });
+    this.#wasSuspended = waits.length > 0;
+    if (!isWaiting) this.#held = [];
+    for (const { code, plan, covered } of this.#held) {
+      const wait = this.#rules.actions[code](this.#facts, plan);
+      if (wait !== undefined && covered.every((action) => wait.covers(action))) {
+        waits.push(wait);
+        continue;
+      }
+      this.#held = [];
+      events.add("coordinator", { kind: "replan", reason: `the hold ${code} has ended` });
+      break;
+    }
+    this.#deadline = earliest(waits.map(({ until = now }) => (until > now ? until : undefined)));
+  }
+
+  nextDeadline(): Instant | undefined {
+    return this.#deadline;
   }
 }
 

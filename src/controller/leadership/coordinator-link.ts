@@ -22,6 +22,7 @@ const RESEND_MS: Millis = 1_000;
 /** The parts that must know of a collection before it is answered. */
 interface Collected {
   readonly fencing: FencingState;
+  readonly orders: { collected(): string[] };
   readonly peers: { readonly ownReport: { collectedByDc(node: ThisNode): void } };
 }
 
@@ -55,7 +56,7 @@ export class CoordinatorLink {
 export function answerCollect(
   node: ThisNode,
   attachment: CoordinatorLink,
-  { fencing, peers }: Collected,
+  { fencing, peers, orders }: Collected,
   from: string,
   by: Coordination,
 ): void {
@@ -64,7 +65,7 @@ export function answerCollect(
   attachment.early = obeys ? undefined : { from, by };
   if (obeys && !by.acting && by.term >= node.election.term) fencing.stale.collectedByDc();
   if (obeys && !by.acting) peers.ownReport.collectedByDc(node);
-  if (obeys) node.events.add("member", { kind: "collect", from, by, held: heldKeys(fencing) });
+  if (obeys) node.events.add("member", { kind: "collect", from, by, held: orders.collected() });
   else node.events.add("member", { kind: "show", from, by });
 }
 
@@ -74,13 +75,6 @@ export function answerCollect(
  */
 function outranksCoordinator(node: NodeFacts, from: string, by: Coordination): boolean {
   return by.acting && from !== node.self && isQuorate(node);
-}
-
-/** The keys of orders that this node has accepted but not begun. */
-function heldKeys(fencing: FencingState): string[] {
-  return fencing.heldStarts.flatMap(({ message: { order } }) =>
-    order.kind === "execute" ? [order.request.key] : [],
-  );
 }
 
 /** Ensures that this node reports to the coordinator that it follows. Call it after every step. */

@@ -6,6 +6,7 @@ import {
   primitivesIn,
 } from "../../model/definition/policy-definition.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
+import { holdsOn } from "../../model/reports/hold-catalogue.ts";
 import type { BlockedReason, Placement, Plan, Role } from "../../model/reports/plan.ts";
 import type { StoppedReason } from "../../model/reports/status-codes.ts";
 import type {
@@ -287,7 +288,14 @@ function stoppedReason(
   if (spare) return undefined;
   if (!quorum.quorate && quorum.policy !== "ignore") return { code: "NO_QUORUM" };
   if (placement === undefined) return undefined;
-  if (placement.next.nodes.length > 0) return { code: "STARTS", nodes: placement.next.nodes };
+  if (placement.next.nodes.length > 0) {
+    const [hold] = holdsOn(source.transition, primitive);
+    return {
+      code: "STARTS",
+      nodes: placement.next.nodes,
+      ...(hold && { hold: { ...hold, resources: [primitive] } }),
+    };
+  }
   return unplacedReason(placement, source.stateOf);
 }
 

@@ -113,7 +113,7 @@ export class RequestHandler {
         ports.fail(request, respond);
         break;
       case "explain":
-        this.#whatIf({ explain: true }, respond, (plan) =>
+        this.#whatIf(ports.statusQuestion(), respond, (plan) =>
           respond(explanation(plan, request.resource, (names) => ports.lastRuns(names))),
         );
         break;

@@ -9,6 +9,7 @@ import type {
   TicketStatus,
 } from "../../model/cluster/cluster-status.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import type { Hold } from "../../model/reports/hold-catalogue.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
 import type { InFlightAction, RunnerInput } from "../../transition/transition-events.ts";
 import type { CoordinatorContext } from "../contracts/coordinator-ports.ts";
@@ -50,6 +51,7 @@ export class CollectedStatus {
   readonly #leaving = new Set<string>();
   readonly #stays = new Map<string, readonly LeftActive[]>();
   readonly #released = new Set<string>();
+  readonly #holds = new Map<string, readonly Hold[]>();
   /** The keys of each node's unanswered orders at the time its status was requested. */
   readonly #asked = new Map<string, { readonly keys: readonly string[]; readonly at: Instant }>();
 
@@ -100,6 +102,18 @@ export class CollectedStatus {
     if ((this.#goodbyes.get(node) ?? 0) > incarnation) return;
     this.#goodbyes.delete(node);
     if (this.#departures.get(node) === "left") this.setDeparture(node, "lost");
+  }
+
+  /** A member reports the holds that delay its orders. They are valid until its next full status. */
+  setHolds(node: string, holds: readonly Hold[]): void {
+    this.#holds.set(node, holds);
+  }
+
+  /** The holds that delay orders on the members. */
+  holds(): Hold[] {
+    return [...this.#holds].flatMap(([node, holds]) =>
+      this.#members.has(node) && this.#statuses.has(node) ? holds : [],
+    );
   }
 
   /** A member reports what will keep running there after it has left. */
@@ -179,6 +193,7 @@ export class CollectedStatus {
     if (known !== undefined && known.revision > status.revision) return false;
     this.#statuses.set(status.node, status);
     this.held.forget(status.node);
+    this.#holds.delete(status.node);
     return true;
   }
 

@@ -48,7 +48,7 @@ export const CLUSTER_ENTRIES = {
   WORK_HELD_UP: entry({
     severity: "warn",
     impact: "none",
-    meaning: "The DC waits for a node before it acts.",
+    meaning: "A [hold](#holds) delays the DC's work.",
     message: ({ wait }) => `work is held up: ${wait}`,
     example: { wait: "the status of node2" },
   }),

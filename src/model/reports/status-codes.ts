@@ -1,4 +1,5 @@
 import type { Millis, WallTime } from "../../core/units.ts";
+import type { Hold } from "./hold-catalogue.ts";
 import type { ScorePart } from "./plan.ts";
 
 /*
@@ -87,8 +88,8 @@ export type StoppedReason =
   | { readonly code: "NO_QUORUM" }
   /** It may be running: these nodes have not reported their status. */
   | { readonly code: "UNKNOWN"; readonly nodes: readonly string[] }
-  /** It is about to start on these nodes. */
-  | { readonly code: "STARTS"; readonly nodes: readonly string[] }
+  /** It is to start on these nodes: at once, or when `hold` has ended. */
+  | { readonly code: "STARTS"; readonly nodes: readonly string[]; readonly hold?: Hold }
   | { readonly code: "UNMANAGED" }
   /** No node is considered for it at all. */
   | { readonly code: "NO_CANDIDATE" }
@@ -151,21 +152,6 @@ export type ResourceTrouble =
 export type QuorumWait =
   | { readonly code: "WAIT_FOR_ALL"; readonly nodes: readonly string[] }
   | { readonly code: "MAY_BE_OUTDATED"; readonly nodes: readonly string[] };
-
-/** The reason why the DC delays planning. */
-export type TransitionWait =
-  /** Daemons that restart. */
-  | { readonly code: "RESTARTING"; readonly nodes: readonly string[] }
-  /** Lost nodes that are releasing their resources. */
-  | { readonly code: "LETTING_GO"; readonly nodes: readonly string[] }
-  /** Silent nodes whose grace period has not ended. */
-  | { readonly code: "GRACE_PERIOD"; readonly nodes: readonly string[]; readonly leftMs: Millis }
-  /** This side lacks these nodes for a quorum, and keeps its resources for now. */
-  | { readonly code: "OWN_GRACE"; readonly nodes: readonly string[]; readonly leftMs: Millis }
-  /** Nodes outside the view that are probing and stopping their resources. */
-  | { readonly code: "PROBING"; readonly nodes: readonly string[] }
-  /** Members whose status has not arrived. */
-  | { readonly code: "NO_STATUS"; readonly nodes: readonly string[] };
 
 /** Automatic fencing of a node is suspended because it was fenced too often. */
 export interface FencingHold {

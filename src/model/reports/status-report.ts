@@ -6,6 +6,7 @@ import type { Feature } from "../cluster/feature.ts";
 import type { TieBreakerFinding } from "../cluster/tie-breaker-finding.ts";
 import type { LastDrill } from "../definition/drill-result.ts";
 import type { GraceReason } from "../definition/grace-period.ts";
+import type { Hold } from "./hold-catalogue.ts";
 import type { NodeLoss } from "./node-loss.ts";
 import type { BlockedReason, PlanNotice, Role } from "./plan.ts";
 import type { ServiceReport } from "./service-report.ts";
@@ -15,7 +16,6 @@ import type {
   QuorumWait,
   ResourceTrouble,
   StoppedReason,
-  TransitionWait,
 } from "./status-codes.ts";
 
 export interface ListedOverride extends Override {
@@ -281,7 +281,10 @@ export interface TransitionReport {
   readonly running: readonly (PendingOperation & { readonly resource: string | null })[];
   /** `waitsFor` as text. */
   readonly waitingFor: string | null;
-  readonly waitsFor?: TransitionWait;
+  /** The first of the holds that suspend planning or delay a part of the plan. */
+  readonly waitsFor?: Hold;
+  /** All holds in force. Absent if there are none, or the DC is older. */
+  readonly holds?: readonly Hold[];
 }
 
 export interface FailureReport {

@@ -2,6 +2,7 @@ import { type Words, wordsFrom } from "../../core/code-words.ts";
 import type { Millis } from "../../core/units.ts";
 import { formatDuration } from "../../core/written-duration.ts";
 import { FENCING_LOOP_LIMIT, FENCING_LOOP_WINDOW } from "../definition/fence-loop.ts";
+import { holdWords } from "../reports/hold-catalogue.ts";
 import type { BlockedReason } from "../reports/plan.ts";
 import type {
   Distrust,
@@ -9,7 +10,6 @@ import type {
   NodeReason,
   QuorumWait,
   StoppedReason,
-  TransitionWait,
 } from "../reports/status-codes.ts";
 import { contactWords } from "./contact-words.ts";
 import { listed, obstacleWords } from "./obstacles.ts";
@@ -83,7 +83,10 @@ const STOPPED: Words<StoppedReason> = {
   NO_DC: () => "there is no DC: nothing is decided",
   NO_QUORUM: () => "this partition has no quorum",
   UNKNOWN: ({ nodes }) => `the status of ${listed(nodes)} has not arrived`,
-  STARTS: ({ nodes }) => `will start on ${nodes.join(", ")}`,
+  STARTS: ({ nodes, hold }) => {
+    const wait = hold && holdWords(hold);
+    return `will start on ${nodes.join(", ")}${wait === undefined ? "" : `; it waits for ${wait}`}`;
+  },
   UNMANAGED: () => "it is unmanaged, so it is not started",
   NO_CANDIDATE: () => "no node is allowed to run it",
   NO_NODE: ({ obstacles }) => joined(obstacleWords(obstacles)),
@@ -140,21 +143,6 @@ const QUORUM: Words<QuorumWait> = {
 
 export function quorumWaitWords(wait: QuorumWait): string | undefined {
   return wordsFrom(QUORUM, wait);
-}
-
-const TRANSITION: Words<TransitionWait> = {
-  RESTARTING: ({ nodes }) => `the daemon of ${nodes.join(", ")} to be back`,
-  LETTING_GO: ({ nodes }) => `${nodes.join(", ")} to release resources`,
-  GRACE_PERIOD: ({ nodes, leftMs }) =>
-    `the grace period of ${nodes.join(", ")}, which ends in ${Math.ceil(leftMs / 1000)} s`,
-  OWN_GRACE: ({ leftMs }) =>
-    `the grace period of this side; no-quorum-policy applies in ${Math.ceil(leftMs / 1000)} s`,
-  PROBING: ({ nodes }) => `${nodes.join(", ")} to report that no resources run there`,
-  NO_STATUS: ({ nodes }) => `the status of ${nodes.join(", ")}`,
-};
-
-export function transitionWaitWords(wait: TransitionWait): string | undefined {
-  return wordsFrom(TRANSITION, wait);
 }
 
 const HOLD: Words<FencingHold> = {

@@ -5,6 +5,7 @@ import { stoppedText } from "../../health/stopped-problems.ts";
 import { warningText } from "../../health/warning.ts";
 import { graceReasonWords } from "../../model/definition/grace-period.ts";
 import type { ExplainReport } from "../../model/reports/control.ts";
+import { type Hold, holdsOn, holdWords } from "../../model/reports/hold-catalogue.ts";
 import type { Placement } from "../../model/reports/plan.ts";
 import type {
   FailureReport,
@@ -15,7 +16,7 @@ import type {
 import { failureResult } from "../../model/text/operation-words.ts";
 import { overrideRemoval } from "../../model/text/override-words.ts";
 import { placementWords } from "../../model/text/placement-words.ts";
-import { blockedWords, heldBackText, transitionWaitWords } from "../../model/text/status-words.ts";
+import { blockedWords, heldBackText } from "../../model/text/status-words.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { overrideText } from "../status/failures-and-overrides.ts";
 import { changesView } from "./changes-view.ts";
@@ -87,7 +88,7 @@ function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): stri
   }
   const stopped = stoppedText(row);
   if (stopped !== null) lines.push(`  ${plain(stopped)}`);
-  lines.push(...graceLines(row, status));
+  lines.push(...graceLines(row, status), ...holdLines(row, status));
   const failures = status.failures.filter((each) => each.resource === row.id);
   const cause = blockingFailure(row, failures);
   lines.push(...blockedLines(row, cause, status, paint));
@@ -97,13 +98,29 @@ function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): stri
   return lines;
 }
 
+/** The holds that the reason for a stopped resource, its grace period and its block do not already name. */
+function holdLines(row: ResourceReport, { transition }: StatusReport): string[] {
+  const named = [
+    row.whyStopped?.code === "STARTS" && row.whyStopped.hold?.code,
+    row.grace?.why !== undefined && isGrace(transition.waitsFor) && transition.waitsFor?.code,
+    row.blocked !== null && "BLOCKED",
+  ];
+  return holdsOn(transition, row.resource)
+    .filter(({ code }) => !named.includes(code))
+    .map((hold) => `  changes wait for ${plain(holdWords(hold) ?? hold.code)}`);
+}
+
+function isGrace(hold: Hold | undefined): hold is Hold {
+  return hold?.code === "GRACE_PERIOD" || hold?.code === "OWN_GRACE";
+}
+
 function graceLines({ grace }: ResourceReport, { transition }: StatusReport): string[] {
   if (grace === undefined) return [];
   if (grace.why === undefined) return ["  it is quick: it moves as soon as its node is silent"];
   const why = plain(graceReasonWords(grace.why));
   const wait = transition.waitsFor;
-  return wait?.code === "GRACE_PERIOD" || wait?.code === "OWN_GRACE"
-    ? [`  because ${why}, changes wait for ${plain(transitionWaitWords(wait) ?? "")}`]
+  return isGrace(wait)
+    ? [`  because ${why}, changes wait for ${plain(holdWords(wait) ?? "")}`]
     : [
         `  if its node falls silent, it waits for the grace period of ${spanText(grace.ms)}: ${why}`,
       ];

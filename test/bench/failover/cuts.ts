@@ -8,6 +8,12 @@ export interface Case {
   readonly runs: number;
   /** They move together with the one that the client asks for. */
   readonly further?: readonly string[];
+  /** Ours only: each of those addresses is a resource of its own. */
+  readonly isSeparate?: boolean;
+  /** Ours only: the daemon of another build. */
+  readonly program?: string;
+  /** Ours only: more cluster properties, as in `standing-orders: false`. */
+  readonly properties?: string | undefined;
   /** Ours only: the node that is cut off is the DC as well. */
   readonly losesDc?: boolean;
   /** How long a cluster has run when the first cut comes. */

@@ -10,25 +10,29 @@ export const PORT = 5005;
 export function definitionFor(
   names: readonly string[],
   interval: number,
-  further: readonly string[] = [],
+  { further = [], isSeparate, properties, losesDc }: Partial<Case> = {},
 ): string {
-  // Last up and first down.
-  const addresses = [...further, `${VIP}/24`].join(", ");
   const nodes = names.map((name, i) => `  ${name}: 10.77.0.${i + 1}`).join("\n");
+  const vip = (id: string, addresses: readonly string[]): string =>
+    `  ${id}: { agent: vip, params: { ip: [${addresses.join(", ")}], nic: eth0 } }\n`;
+  // The client's address is the last to come up.
+  const resources = isSeparate
+    ? [...further.map((each, i) => vip(`further${i}`, [each])), vip("vip", [`${VIP}/24`])]
+    : [vip("vip", [...further, `${VIP}/24`])];
+  // Every node holds an address, so the DC does not transfer its role to an idle node.
+  const busy = losesDc ? names : [];
+  const own = busy.map((name, i) => vip(`own-${name}`, [`10.77.0.${101 + i}/24`]));
+  const homes = busy.map((name) => `{ resource: own-${name}, node: ${name}, score: INFINITY }`);
   return `cluster: bench
 nodes:
 ${nodes}
 messaging: { advert-interval: ${interval}ms, key-file: KEYFILE }
-properties: { fencing-enabled: false }
+properties: { fencing-enabled: false${properties === undefined ? "" : `, ${properties}`} }
+defaults: { resource: { resource-stickiness: ${isSeparate || losesDc ? 100 : 0} } }
+constraints: { location: [${homes.join(", ")}] }
 resources:
-  vip: { agent: vip, params: { ip: [${addresses}], nic: eth0 } }
-`;
+${[...own, ...resources].join("")}`;
 }
-
-/** Every node runs something, so the DC does not transfer its role to one that runs nothing. */
-const ALL_BUSY = `  work: { agent: dummy }
-  everywhere: { clone: work }
-`;
 
 /** Outages of ours. */
 export async function pacelineOutages(options: Case): Promise<number[]> {
@@ -73,13 +77,12 @@ async function withCluster(
   const names = nodeNames(options.nodes);
   const lab = new Lab({
     nodes: names,
-    definition:
-      definitionFor(names, options.interval, options.further) + (options.losesDc ? ALL_BUSY : ""),
+    definition: definitionFor(names, options.interval, options),
     logLevel: "warn",
   });
   try {
     await startEchoes(lab, VIP, PORT);
-    for (const node of lab.nodes) node.start();
+    for (const node of lab.nodes) node.start(options.program);
     const prober = new Prober(lab, VIP, PORT);
     await new Promise((done) => setTimeout(done, options.settleMs));
     return await body(lab, prober);

@@ -4,6 +4,7 @@ import { canMakeNamespaces } from "../../../src/tools/lab/lab-commands.ts";
 import { startHogs } from "../../support/hogs.ts";
 import { hasKeepalived } from "../../support/keepalived-lab.ts";
 import { havePacemaker } from "../../support/pacemaker-lab.ts";
+import { setup as buildReleases, RELEASE_0_4 } from "../../support/released-build.ts";
 import { summarize, table } from "../bench-table.ts";
 import { countStolen } from "../stolen-time.ts";
 import type { Case } from "./cuts.ts";
@@ -34,8 +35,14 @@ const { values } = parseArgs({
     /** … and each of them has a share of the processors of its own, as another service has. */
     apart: { type: "boolean", default: false },
     "no-migrate": { type: "boolean", default: false },
-    /** How many addresses move at once in a planned migration. */
+    /** How many addresses move at once. */
     addresses: { type: "string", default: "1" },
+    /** … each as a resource of its own. */
+    separate: { type: "boolean", default: false },
+    /** Release 0.4 too, as a second row. */
+    earlier: { type: "boolean", default: false },
+    /** Another row for this build with these cluster properties, such as "standing-orders: false". */
+    properties: { type: "string" },
     /** Instead of all that: so many minutes without a fault on a busy machine. */
     "false-failover-minutes": { type: "string" },
     "false-failover-interval": { type: "string", default: "100" },
@@ -73,19 +80,28 @@ const rows: string[][] = [
     "stolen s",
   ],
 ];
+const count = Number(values.addresses);
+const further = Array.from(
+  { length: count - 1 },
+  (_, i) => `10.77.${1 + Math.floor(i / 250)}.${(i % 250) + 1}/16`,
+);
+const common = { runs, settleMs, further, isSeparate: values.separate };
+/** The configurations of paceline that are measured beside one run of the peer, by the suffix of their rows. */
+const variants = new Map<string, Partial<Case>>([["", {}]]);
+if (values.properties !== undefined)
+  variants.set(`, ${values.properties}`, { properties: values.properties });
+if (values.earlier) {
+  await buildReleases();
+  variants.set(`, release ${RELEASE_0_4.version}`, { program: RELEASE_0_4.daemon });
+}
 for (const interval of intervals) {
   for (const nodes of values.nodes.split(",").map(Number)) {
-    const wanted = { interval, nodes, runs, settleMs, losesDc: values["lose-dc"] };
+    const wanted = { ...common, interval, nodes, losesDc: values["lose-dc"] };
     await compare(`${interval} ms`, wanted, pacelineOutages, keepalivedOutages);
   }
 }
 if (!values["no-migrate"]) {
-  const count = Number(values.addresses);
-  const further = Array.from(
-    { length: count - 1 },
-    (_, i) => `10.77.${1 + Math.floor(i / 250)}.${(i % 250) + 1}/16`,
-  );
-  const wanted = { interval: 100, nodes: 3, runs, settleMs, further };
+  const wanted = { ...common, interval: 100, nodes: 3 };
   const name = count === 1 ? "planned, 100 ms" : `planned, ${count} addresses`;
   await compare(name, wanted, migrateOutages, keepalivedStops);
 }
@@ -100,22 +116,24 @@ stopHogs();
 
 type Outages = (wanted: Case) => Promise<number[]>;
 
-/** Measures ours and the peer's; another row of the table. */
+/** Measures each variant and the peer, and adds a row for each variant. */
 async function compare(name: string, wanted: Case, ours: Outages, theirs: Outages): Promise<void> {
-  const stolen = countStolen();
-  const own = summarize(await ours(wanted));
   const peer = hasPeer ? summarize(await theirs(wanted)) : undefined;
-  const row = [
-    name,
-    String(wanted.nodes),
-    String(wanted.runs),
-    own.text,
-    peer?.text ?? "not run",
-    peer === undefined ? "-" : (own.median / peer.median).toFixed(2),
-    stolen(),
-  ];
-  rows.push(row);
-  process.stdout.write(`${row.join("  |  ")}\n`);
+  for (const [suffix, variant] of variants) {
+    const stolen = countStolen();
+    const own = summarize(await ours({ ...wanted, ...variant }));
+    const row = [
+      name + suffix,
+      String(wanted.nodes),
+      String(wanted.runs),
+      own.text,
+      peer?.text ?? "not run",
+      peer === undefined ? "-" : (own.median / peer.median).toFixed(2),
+      stolen(),
+    ];
+    rows.push(row);
+    process.stdout.write(`${row.join("  |  ")}\n`);
+  }
 }
 
 async function watchForFalseFailovers(minutes: number): Promise<void> {
