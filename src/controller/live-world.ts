@@ -12,7 +12,7 @@ import type { NodeParts } from "./node-parts.ts";
 import { trustWarnings } from "./peers/node-trust.ts";
 import { TIE_BREAKER_FAILS } from "./peers/tie-breaker-input.ts";
 import { withSuccessors } from "./planning/what-if-plans.ts";
-import { allRemnants, remnantsOn } from "./remnants/remnants.ts";
+import { remnantsOn } from "./remnants/remnants.ts";
 import { watchdogTargets, withAgentFacts } from "./settings/fencer-settings.ts";
 
 /** The running cluster as the input of a forecast; undefined while the DC cannot plan. */
@@ -78,9 +78,7 @@ function liveFacts(parts: NodeParts): ForecastFacts {
     needReplica: members.flatMap(({ name }) =>
       reporting(name, ({ commits }) => commits !== undefined),
     ),
-    staleCopies: allRemnants(parts).flatMap(({ node, stale }) =>
-      stale.length === 0 ? [] : { node, resources: stale },
-    ),
+    holds: parts.holds.lasting(parts.definition.active.policy(node.cib, node.wall()).policy),
     excused: [...parts.definition.store.excused()],
     dismissed: node.definition.nodes.map(({ name }) => name).filter(isDismissed),
   };

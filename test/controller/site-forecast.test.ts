@@ -94,7 +94,8 @@ test("the forecast says that an operator would have to confirm", () => {
 
 test("a stale copy on another node prevents the failover", () => {
   const world = worldOf(WEB, "", THREE_SITES);
-  const facts = { ...world.facts, staleCopies: [{ node: "node4", resources: ["web"] }] };
+  const hold = { code: "COUNTED_OFF", nodes: ["node4"], resources: ["web"] } as const;
+  const facts = { ...world.facts, holds: [hold] };
   const { nodeLosses } = completeForecast(forecastLosses({ ...world, facts }), NOW)!;
   expect(nodeLossWords(nodeLosses)).toContain("node4 may still run a stale copy");
 });

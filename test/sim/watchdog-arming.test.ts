@@ -3,7 +3,7 @@ import { recorded } from "../../src/controller/state/node-records.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { isolate } from "./grace-cluster.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
-import { dcOf } from "./small-cluster.ts";
+import { dcOf, statusOf } from "./small-cluster.ts";
 import { WATCHDOG, watchedCluster } from "./watched-cluster.ts";
 
 const ALONE = { properties: WATCHDOG, fencing: "" };
@@ -57,8 +57,14 @@ describe("the record of a watchdog", () => {
     holder.upgradeDaemon(100);
     holder.world.clear();
     for (const { disk } of cluster.hosts) disk.latencyMin = 1_000;
+    // The DC's status names the hold, although only the member applies it.
+    const hold = { code: "WATCHDOG", nodes: ["node1"], resources: ["r1"] };
+    const holds = () => statusOf(cluster)?.transition.holds ?? [];
+    cluster.runUntil(() => holds().some(({ code }) => code === hold.code), 20_000, 50);
+    expect(holds()).toContainEqual(hold);
     until(/start r1 node1/, 20_000);
     expect(recordOf(cluster)).toBe("5000");
+    expect(cluster.runUntil(() => holds().length === 0, 500, 50)).toBe(true);
   });
 
   test("a new timeout is set only after the disarming is committed", () => {

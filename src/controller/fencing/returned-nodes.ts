@@ -164,7 +164,9 @@ export function staleCopiesWait(node: NodeFacts, fencing: FencingState): InputWa
     .map(({ name }) => name)
     .filter((name) => isKeptOut(node, fencing, name) || fencing.overlaps.unresolved(node, name));
   const wait = waitFor(names);
-  const resources = names.flatMap((name) => fencing.overlaps.of(node, name)?.resources ?? []);
+  const resources = names.flatMap(
+    (name) => fencing.overlaps.unresolved(node, name)?.resources ?? [],
+  );
   const apply: InputWait["apply"] = (status) => withoutStaleCopies(node, fencing, status);
   return wait && { ...wait, resources, apply };
 }

@@ -9,6 +9,7 @@ import { nodesAt } from "../../model/definition/node-sites.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
 import { flawedDevice } from "../../model/definition/stock-fence-agents.ts";
+import type { Hold } from "../../model/reports/hold-catalogue.ts";
 import type { FailoverGap } from "../../model/reports/node-loss.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { activates } from "../fencing/overlaps.ts";
@@ -36,11 +37,8 @@ export interface ForecastFacts {
   readonly dismissed: readonly string[];
   /** The primitives whose primary cannot commit without a replica. */
   readonly needReplica?: readonly string[];
-  /** The primitives that start nowhere until that node has been fenced again. */
-  readonly staleCopies?: readonly {
-    readonly node: string;
-    readonly resources: readonly string[];
-  }[];
+  /** The restrictions of the planner's input, which outlast the loss of a node. */
+  readonly holds?: readonly Hold[];
 }
 
 export interface MemberFacts {
@@ -168,13 +166,15 @@ function quorumAfter(
 
 function failureOf(
   action: PlanAction,
-  { members, staleCopies }: ForecastFacts,
+  { members, holds }: ForecastFacts,
   gone: readonly MemberFacts[],
 ): Cause | undefined {
   const { kind, operation, node, resource = "" } = action;
-  const stale = staleCopies?.find(({ resources }) => activates(action, resources));
+  const stale = holds?.find(
+    ({ code, resources = [] }) => code === "COUNTED_OFF" && activates(action, resources),
+  );
   if (stale !== undefined)
-    return { cause: "FENCING", reason: `${stale.node} may still run a stale copy` };
+    return { cause: "FENCING", reason: `${stale.nodes.join(", ")} may still run a stale copy` };
   const member = members.find(({ name }) => name === node);
   if (kind === "fence" && operation !== "on") {
     return member?.unfenceable === undefined || member.hasWatchdog ? undefined : notFenced(member);

@@ -73,7 +73,7 @@ export class Holds<Facts> {
 
   /** The holds in force on the coordinator. The first ones delay the most. */
   list(policy: PolicyDefinition): Hold[] {
-    const { planning, coordinator, input, actions } = this.#rules;
+    const { planning, coordinator, actions } = this.#rules;
     const facts = this.#facts;
     if (this.#node.by === undefined) return [];
     const suspending = this.#isSettled() ? [] : entriesOf({ ...planning, ...coordinator });
@@ -82,23 +82,32 @@ export class Holds<Facts> {
       ...this.#held.flatMap(({ code, plan, resources }) =>
         this.#hold(code, actions[code](facts, plan), resources),
       ),
-      ...entriesOf(input).flatMap(([code, rule]) => {
-        const wait = rule(facts, policy);
-        return this.#hold(code, wait, wait?.resources);
-      }),
+      ...this.lasting(policy),
     ];
   }
 
+  /** The holds that also apply to a cluster that has settled. */
+  lasting(policy: PolicyDefinition): Hold[] {
+    return entriesOf(this.#rules.input).flatMap(([code, rule]) => {
+      const wait = rule(this.#facts, policy);
+      return this.#hold(code, wait, wait?.resources);
+    });
+  }
+
   #hold(code: HoldCode, wait: Wait | undefined, resources?: readonly string[]): Hold[] {
-    return wait === undefined ? [] : [holdOf(this.#node.now, code, wait, resources)];
+    if (wait === undefined) return [];
+    const { nodes, until } = wait;
+    const leftMs =
+      until === undefined ? undefined : Math.max(0, Math.round(until - this.#node.now));
+    return [
+      { code, nodes, ...(resources && { resources }), ...(leftMs !== undefined && { leftMs }) },
+    ];
   }
 
   reconcile(): void {
     const { by, events, now } = this.#node;
     const isWaiting = by !== undefined && !this.#isSettled();
-    const suspending = Object.values(isWaiting ? this.#rules.planning : {}) as ((
-      facts: Facts,
-    ) => Wait | undefined)[];
+    const suspending = isWaiting ? Object.values(this.#rules.planning) : [];
     const waits = suspending.flatMap((rule) => rule(this.#facts) ?? []);
     if (isWaiting && this.#wasSuspended && waits.length === 0)
       events.add("coordinator", { kind: "tick" });
@@ -120,21 +129,6 @@ export class Holds<Facts> {
   nextDeadline(): Instant | undefined {
     return this.#deadline;
   }
-}
-
-/** A wait as it is reported. */
-export function holdOf(
-  now: Instant,
-  code: HoldCode,
-  { nodes, until }: Wait,
-  resources?: readonly string[],
-): Hold {
-  return {
-    code,
-    nodes,
-    ...(resources !== undefined && { resources }),
-    ...(until !== undefined && { leftMs: Math.max(0, Math.round(until - now)) }),
-  };
 }
 
 export function entriesOf<Key extends string, Value>(table: Record<Key, Value>): [Key, Value][] {
