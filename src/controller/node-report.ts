@@ -26,6 +26,7 @@ import type { NodeParts } from "./node-parts.ts";
 import { elsewhereWarnings, nameConflictWarning } from "./peers/duplicate-name.ts";
 import { contactReport } from "./peers/node-contact.ts";
 import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
+import { olderPeerWarnings } from "./peers/older-peers.ts";
 import { noQuorumPolicyOf, policyNow } from "./peers/planning-gate.ts";
 import { remnantNames, remnantsOn } from "./remnants/remnants.ts";
 import { withAbsentNodes } from "./reports/absent-nodes.ts";
@@ -269,6 +270,7 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
   const namesake = nameConflictWarning(node, parts.peers.links);
   if (namesake !== undefined) found.push(namesake);
   found.push(...elsewhereWarnings(node, parts.peers.links));
+  found.push(...olderPeerWarnings(node, parts.peers.lastContacts));
   const { planProblem } = parts.planning.coordinator;
   if (planProblem !== undefined) {
     const { times, message: detail } = planProblem;

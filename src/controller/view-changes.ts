@@ -10,6 +10,7 @@ import { notePause } from "./fencing/fencing-delays.ts";
 import type { FencingState } from "./fencing/fencing-state.ts";
 import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
 import { handleNameConflict, heardElsewhere } from "./peers/duplicate-name.ts";
+import { heardOlderPeer } from "./peers/older-peers.ts";
 import { restartWithHigherIncarnation } from "./peers/outlived-node.ts";
 import type { Peers } from "./peers/peers.ts";
 
@@ -46,6 +47,8 @@ export function peerEvent(
     heardElsewhere(node, peers.links, event);
     return;
   }
+  if (event.kind === "unreadable" && event.isOlder)
+    heardOlderPeer(node, peers, definition.store, event.node);
   peers.lastContacts.take(event);
   if (event.kind === "unreadable") {
     node.out.push({ kind: "changed" });

@@ -273,6 +273,8 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
       this.#drop("misdirected", from);
       return;
     }
+    // Its previous incarnation falls silent. A restart would end the peers' wait for it too early.
+    if (this.#origins.isOlder(frame.header, message)) return;
     this.#frame(peer, link, frame, message);
     this.#group.heard(peer, peer.links[link], isAdvert, isByGroup);
   }

@@ -1,10 +1,10 @@
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { SeededRandom } from "../../src/core/random.ts";
-import { type MessagingInput, MessagingMachine } from "../../src/messaging/messaging-machine.ts";
+import { MessagingMachine } from "../../src/messaging/messaging-machine.ts";
 import { MessagingNet } from "../messaging/messaging-net.ts";
 import { lacks } from "../support/prerequisites.ts";
-import { GIT_HISTORY, RELEASE_0_2 } from "../support/released-build.ts";
+import { GIT_HISTORY, RELEASE_0_4 } from "../support/released-build.ts";
 
 const SEEDS = Number(process.env["PACELINE_SEEDS"] ?? 20);
 
@@ -38,31 +38,11 @@ function eventsOf(Machine: typeof MessagingMachine, seed: number): string[] {
   return net.events.map((event) => JSON.stringify(event, rounded));
 }
 
-/** Translates the kinds of inputs and outputs that have been renamed since release 0.2. */
-function withCurrentNames(Earlier: typeof MessagingMachine): typeof MessagingMachine {
-  const kinds: Record<string, string> = {
-    "host-probe-answered": "knock-answered",
-    knock: "host-probe",
-    hopeless: "main-loop-timeout",
-  };
-  const renamed = <T extends { kind: string }>(each: T): T => ({
-    ...each,
-    kind: kinds[each.kind] ?? each.kind,
-  });
-  return class extends Earlier {
-    override step(now: number, input: MessagingInput) {
-      return super.step(now, renamed(input)).map(renamed);
-    }
-  };
-}
-
 test.skipIf(lacks(GIT_HISTORY)).each(Array.from({ length: SEEDS }, (_, i) => i + 1))(
-  "small clusters see the same events as with release 0.2: seed %i",
+  "small clusters see the same events as with release 0.4: seed %i",
   async (seed) => {
-    const file = pathToFileURL(`${RELEASE_0_2.directory}/dist/messaging/messaging-machine.js`);
+    const file = pathToFileURL(`${RELEASE_0_4.directory}/dist/messaging/messaging-machine.js`);
     const earlier = await import(/* @vite-ignore */ file.href);
-    expect(eventsOf(MessagingMachine, seed)).toEqual(
-      eventsOf(withCurrentNames(earlier.MessagingMachine), seed),
-    );
+    expect(eventsOf(MessagingMachine, seed)).toEqual(eventsOf(earlier.MessagingMachine, seed));
   },
 );

@@ -3,7 +3,11 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import type { Note } from "../../src/core/note.ts";
 import { SINGLE_THREADED_GC } from "../../src/io/runtime/thread-priority.ts";
 import { MessagingWorker } from "../../src/io/transport/messaging-worker.ts";
-import type { MessagingConfig, PeerEvent } from "../../src/model/cluster/peer.ts";
+import {
+  type MessagingConfig,
+  type PeerEvent,
+  PROTOCOL_LEVEL,
+} from "../../src/model/cluster/peer.ts";
 import { nodeFlagsOf } from "../../src/tools/node-flags.ts";
 
 /** Threads run compiled code; `npm test` builds it first. */
@@ -17,6 +21,7 @@ const BODY = {
   quorate: false,
   definitionVersion: 1,
   activeDigest: "",
+  level: PROTOCOL_LEVEL,
   load: 0,
 };
 

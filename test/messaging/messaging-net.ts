@@ -4,11 +4,12 @@ import { type MessagingInput, MessagingMachine } from "../../src/messaging/messa
 import type { InterimFrames } from "../../src/messaging/peers/interim-frames.ts";
 import type { HostProbe, Transmit } from "../../src/messaging/peers/messaging-context.ts";
 import type { HostAnswer } from "../../src/messaging/peers/remote-peer.ts";
-import type {
-  AdvertBody,
-  MessagingCommand,
-  MessagingConfig,
-  PeerEvent,
+import {
+  type AdvertBody,
+  type MessagingCommand,
+  type MessagingConfig,
+  type PeerEvent,
+  PROTOCOL_LEVEL,
 } from "../../src/model/cluster/peer.ts";
 
 /** One secret for all tests. */
@@ -24,6 +25,7 @@ export function body(changes: Partial<AdvertBody> = {}): AdvertBody {
     quorate: false,
     definitionVersion: 1,
     activeDigest: "",
+    level: PROTOCOL_LEVEL,
     load: 0,
     ...changes,
   };

@@ -1,4 +1,5 @@
-import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
+import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
+import type { NodeMachine } from "../../src/controller/node.ts";
 import type { ClusterRun } from "./cluster-simulation.ts";
 
 /** Makes every node see its peers at that protocol level, as during an upgrade. Before 0.4 there is no level. */
@@ -12,4 +13,20 @@ export function withPeersAt(level: number | undefined): NonNullable<ClusterRun["
     step: (now, input) => node.step(now, asEarlier(input)),
     nextDeadline: () => node.nextDeadline(),
   });
+}
+
+/** A daemon that starts while its node is in the set advertises no protocol level, like the releases before 0.4. */
+export function withOlderNodes(names: ReadonlySet<string>): NonNullable<ClusterRun["wrap"]> {
+  const asOlder = (output: NodeOutput): NodeOutput => {
+    if (output.kind !== "messaging" || output.command.kind !== "advertise") return output;
+    const { level: _current, ...body } = output.command.body;
+    return { ...output, command: { ...output.command, body } };
+  };
+  return (node) =>
+    names.has((node as NodeMachine).messagingConfig().self)
+      ? {
+          step: (now, input) => node.step(now, input).map(asOlder),
+          nextDeadline: () => node.nextDeadline(),
+        }
+      : node;
 }

@@ -5,7 +5,7 @@ import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-
 import type { Machine } from "../../src/core/machine.ts";
 import { note } from "../../src/core/note.ts";
 import type { Instant } from "../../src/core/units.ts";
-import type { AdvertBody, PeerEvent } from "../../src/model/cluster/peer.ts";
+import { type AdvertBody, type PeerEvent, PROTOCOL_LEVEL } from "../../src/model/cluster/peer.ts";
 import type { NodeObservation } from "./checkers/checker.ts";
 
 /**
@@ -188,6 +188,7 @@ function advert(): AdvertBody {
     quorate: false,
     definitionVersion: 0,
     activeDigest: "",
+    level: PROTOCOL_LEVEL,
     load: 0,
   };
 }

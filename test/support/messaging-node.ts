@@ -2,7 +2,11 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { pathToFileURL } from "node:url";
 import { MessagingWorker } from "../../src/io/transport/messaging-worker.ts";
-import type { MessagingCommand, MessagingConfig } from "../../src/model/cluster/peer.ts";
+import {
+  type MessagingCommand,
+  type MessagingConfig,
+  PROTOCOL_LEVEL,
+} from "../../src/model/cluster/peer.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 
 /** A request on standard input, one JSON line each. */
@@ -37,7 +41,7 @@ function main(): void {
     },
   });
   const body = { priority: 100, viewId: "1@a", dc: "", term: 0, quorate: false };
-  const rest = { definitionVersion: 1, activeDigest: "", load: 0 };
+  const rest = { definitionVersion: 1, activeDigest: "", level: PROTOCOL_LEVEL, load: 0 };
   worker.post({ kind: "advertise", body: { ...body, ...rest } });
   setInterval(() => worker.post({ kind: "main-alive" }), 500);
   createInterface({ input: process.stdin }).on("line", (line) => {

@@ -13,6 +13,7 @@ export class Listening {
   readonly #awaitedUntil: Instant | undefined;
   #isOver = false;
   #until: Instant = Number.POSITIVE_INFINITY;
+  #begunAt: Instant = Number.POSITIVE_INFINITY;
 
   /** `awaitedUntil`: the others wait for this node until then at least. */
   constructor(advertIntervalMs: Millis, awaitedUntil: Instant | undefined) {
@@ -37,8 +38,14 @@ export class Listening {
     return this.#until !== Number.POSITIVE_INFINITY;
   }
 
+  /** Whether running peers may still be unheard, even if a quorum has ended the period early. */
+  isStarting(now: Instant): boolean {
+    return !this.#isOver || now < this.#begunAt + this.#leastMs;
+  }
+
   /** On a busy machine messaging may begin seconds after this node did. */
   begin(now: Instant): void {
+    this.#begunAt = Math.min(this.#begunAt, now);
     if (this.hasBegun) return;
     this.#until = Math.max(now + this.#leastMs, this.#awaitedUntil ?? now);
   }

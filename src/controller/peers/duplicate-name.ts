@@ -8,7 +8,7 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { LinkTable } from "./link-table.ts";
 
 /** Equals DAEMON_EXIT.stayDown: systemd does not restart the daemon. */
-const STAY_DOWN = 100;
+export const STAY_DOWN = 100;
 
 /**
  * Handles another daemon with this node's name, caused by a cloned disk or a wrong `--node`. Peers

@@ -1,4 +1,5 @@
 import type { SeatSupport } from "../../membership/seats.ts";
+import type { Cib } from "../../model/cluster/cib.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -21,6 +22,7 @@ export class PeerReleases {
 
   heard(event: PeerEvent): void {
     if (event.kind === "peer-up") this.#levels.set(event.node, event.advert.level ?? 0);
+    if (event.kind === "unreadable" && event.isOlder) this.#levels.set(event.node, 0);
   }
 
   /** The nodes that are not known to support a level. */
@@ -57,7 +59,12 @@ export class PeerReleases {
   }
 }
 
-function recordOf({ cib }: NodeFacts, level: number): string | undefined {
+/** Whether all nodes have once run 0.4 or later together. */
+export function hasCompletedUpgrade(cib: Cib): boolean {
+  return recordOf({ cib }, LEVEL.epochs) !== undefined;
+}
+
+function recordOf({ cib }: Pick<NodeFacts, "cib">, level: number): string | undefined {
   const wanted = recordName(level);
   return cib.attributes?.find(({ node, name }) => node === undefined && name === wanted)?.value;
 }

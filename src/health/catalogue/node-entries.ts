@@ -153,6 +153,16 @@ export const NODE_ENTRIES = {
       `if it belongs to a copy of this cluster, give the copy its own name (cluster:), key, fencing devices and tie-breaker, or it may fence the machines of this cluster; if ${node} has moved, write its new address under nodes: in cluster.yaml on every node, then: systemctl restart paceline`,
     example: { node: "node2", address: "10.0.0.9" },
   }),
+  RELEASE_TOO_OLD: entry<{ node: string }>({
+    severity: "error",
+    impact: "at-risk",
+    meaning: "A node runs a release that cannot form a cluster with this one.",
+    message: ({ node }) =>
+      `${node} runs a release before 0.4, so it is not admitted: both sides act as if the link between them were broken`,
+    remedy: ({ node }) =>
+      `on ${node}: stop paceline, install the release of the other nodes, and start it again`,
+    example: { node: "node2" },
+  }),
   NAME_CONFLICT: entry<{
     node: string;
     address: string;

@@ -1,4 +1,5 @@
 import type { Instant, Millis } from "../../core/units.ts";
+import { OLDEST_LEVEL } from "../../model/cluster/peer.ts";
 import type { DropReason, OpenedFrame } from "../../wire/frame.ts";
 import type { FrameHeader } from "../../wire/frame-header.ts";
 import type { WireMessage } from "../../wire/message.ts";
@@ -21,6 +22,8 @@ interface Known {
   askedAt: Instant;
   answeredAt: Instant;
   unreadableAt: Instant;
+  /** The last incarnation that was below `OLDEST_LEVEL`, and when it was reported. */
+  older?: { readonly incarnation: number; readonly toldAt: Instant };
 }
 
 /** The drop reasons that affect every frame of a misconfigured node. */
@@ -104,6 +107,23 @@ export class OriginWatch {
       known.unreadableAt = now;
       this.#context.emit({ kind: "unreadable", node, cause, at: now });
     }
+  }
+
+  /**
+   * Whether a frame comes from a release that is too old, which its advertisements show. Such a node never comes up,
+   * and our advertisements never list it as heard. So neither side puts the other in a view.
+   */
+  isOlder({ sender: node, incarnation }: FrameHeader, message: WireMessage): boolean {
+    const known = this.#nodes.get(node);
+    if (known === undefined) return false;
+    const last = known.older?.incarnation === incarnation ? known.older : undefined;
+    if (message.kind !== "advert") return last !== undefined;
+    if ((message.body.level ?? 0) >= OLDEST_LEVEL) return false;
+    const { now } = this.#context;
+    if (last !== undefined && now - last.toldAt < TELL_EVERY_MS) return true;
+    known.older = { incarnation, toldAt: now };
+    this.#context.emit({ kind: "unreadable", node, cause: "version", isOlder: true, at: now });
+    return true;
   }
 
   #answered(

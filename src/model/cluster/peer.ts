@@ -49,6 +49,9 @@ export interface OutsideReport {
 /** Rises with each release whose rules apply only once all nodes follow them. */
 export const PROTOCOL_LEVEL = 5;
 
+/** The level of the previous release. Messaging ignores peers below it. */
+export const OLDEST_LEVEL = 4;
+
 /**
  * Compares two advertisements. Hints change twice per operation, so they travel with the next
  * regular frame and cause no event.
@@ -147,6 +150,8 @@ export type PeerEvent =
       readonly kind: "unreadable";
       readonly node: string;
       readonly cause: "key" | "version";
+      /** With `version`: the frames are authentic, but the sender is below `OLDEST_LEVEL`. */
+      readonly isOlder?: true;
       readonly at: Instant;
     }
   | {
