@@ -216,7 +216,6 @@ function transitionReport(parts: NodeParts): TransitionReport {
   );
   for (const { operation, node: name, resource, record } of coordinator.inherited.running) {
     const { lastRun, timeoutMs } = record;
-    // A member of 0.3 or earlier does not report the timeout.
     if (lastRun === undefined || timeoutMs === undefined) continue;
     running.push({ operation, node: name, resource, since: lastRun * 1_000, timeoutMs });
   }

@@ -44,8 +44,6 @@ function releaseAddresses(parts: NodeParts): void {
   const { addresses } = parts.host;
   const { executor, coordinator } = parts.planning;
   if (addresses.released === "all" || !appliesQuorumPolicy(parts)) return;
-  // A coordinator of an earlier release would not keep the stop order across the released address.
-  if (node.definition.nodes.some(({ name }) => grace.agreement.support.get(name) === false)) return;
   const scope = grace.waits(node, coordinator.status).ownUntil === undefined ? "all" : "quick";
   const { policy } = policyNow(node, peers, parts.definition.active, node.wall());
   if (scope === addresses.released || propertyOf(policy, "no-quorum-policy") === "freeze") return;

@@ -1,6 +1,6 @@
 import type { WallTime } from "../core/units.ts";
 import { HOST_ENTRIES } from "../health/catalogue/host-entries.ts";
-import { overlay, withHostWarnings } from "../health/host-warnings.ts";
+import { overlay } from "../health/host-warnings.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
 import type { DefinitionFile } from "./definition/definition-file.ts";
@@ -43,8 +43,7 @@ export function withLocalView(
   at: WallTime,
 ): ControlReply {
   if (request.method !== "status" || !reply.ok) return reply;
-  // An older DC leaves the members' problems in their attributes.
-  const report = withHostWarnings(reply.result as StatusReport);
+  const report = reply.result as StatusReport;
   const found = localProblems.warnings(at, file);
   const own = found.filter(({ code }) => code !== "LOCAL_FILE_DIFFERS");
   const definition = report.definition && {

@@ -11,9 +11,7 @@ export function reasonToWait(status: StatusReport, hosts: readonly string[]): st
   const named = others.filter(({ name }) => hosts.map(shortName).includes(shortName(name)));
   const peers = named.length > 0 ? named : others;
   const lost = peers.find(({ state }) => state === "unclean");
-  if (lost !== undefined) return `${lost.name} is lost, and not fenced yet`;
-  const older = peers.find(ignoresRecord);
-  return older && `${older.name} runs an earlier release, which ignores the record`;
+  return lost && `${lost.name} is lost, and not fenced yet`;
 }
 
 /** Whether a node that does not report may still be the primary of this primitive. */
@@ -23,11 +21,6 @@ export function mayPeerBeActive({ nodes, dc }: StatusReport, id: string): boolea
     why?.code === "RESTARTING" ||
     (why?.code === "LEFT" && (why.active ?? []).map(resourceIdOf).includes(id));
   return dc === null || nodes.some((node) => node.role === "full" && mayRun(node));
-}
-
-/** A node in standby promotes nothing, and is probably about to be upgraded. */
-function ignoresRecord({ state, features }: NodeReport): boolean {
-  return ["online", "maintenance"].includes(state) && features?.includes("drbd") === false;
 }
 
 function shortName(host: string): string {

@@ -20,9 +20,7 @@ export function reportedProblems(report: StatusReport): Problem[] {
   }
   if (definition?.localFileDiffers === true)
     found.push(problem("LOCAL_FILE_DIFFERS", { node }, { node }));
-  const shown = warnings.filter(
-    (each) => !isCovered(each, report) && !isStaleFailure(each, report),
-  );
+  const shown = warnings.filter((each) => !isCovered(each, report));
   return [...found, ...shown.map((each) => fromWarning(each, report))];
 }
 
@@ -33,19 +31,6 @@ function isCovered(found: StatusWarning, { resources, services = [] }: StatusRep
     return resources.some(({ id, blocked }) => id === resource && blocked !== null);
   if (code !== "FORWARDING") return code === "NO_DC";
   return services.some(({ faults = [] }) => faults.some((fault) => isSameFault(found, fault)));
-}
-
-/** A DC of release 0.2 still reports a failed fencing when the node is back and no attempt is pending. */
-function isStaleFailure(
-  { code, values }: StatusWarning,
-  { nodes, fencing }: StatusReport,
-): boolean {
-  if (code !== "FENCING_FAILED") return false;
-  const target = (values as { target?: string } | undefined)?.target;
-  const isPending = fencing.history.some(
-    (each) => each.target === target && each.outcome === "pending",
-  );
-  return !isPending && nodes.some(({ name, state }) => name === target && state === "online");
 }
 
 function fromWarning(found: StatusWarning, report: StatusReport): Problem {

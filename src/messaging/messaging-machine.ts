@@ -24,7 +24,7 @@ import { StrangerWatch } from "./identity/stranger-watch.ts";
 import { MainLoopWatch } from "./main-loop-watch.ts";
 import { GroupReach } from "./peers/group-reach.ts";
 import { type HostProbeAnswered, takeAnswer } from "./peers/host-probes.ts";
-import { ANYBODY, type InterimFrames, interimFrames } from "./peers/interim-frames.ts";
+import { type InterimFrames, interimFrames } from "./peers/interim-frames.ts";
 import {
   type Datagram,
   type Endpoint,
@@ -322,7 +322,6 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
 
   #isForUs(message: WireMessage): boolean {
     if (message.kind === "advert") return true;
-    if (message.kind === "pong" && message.to === ANYBODY) return true;
     if (message.to !== this.#context.self) return false;
     if (message.kind !== "segment" && message.kind !== "acknowledgement") return true;
     return message.toIncarnation === this.#context.incarnation;

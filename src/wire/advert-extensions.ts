@@ -1,7 +1,7 @@
 import type { AdvertBody, OutsideReport } from "../model/cluster/peer.ts";
 
 /*
- * All flags of an advertisement are taken, so later fields follow the digest, which no release interprets:
+ * Later fields of an advertisement follow the digest, which no release interprets:
  *
  *     DIGEST [TAB seats=HEX] [TAB serves=PRIORITY,COUNT] [TAB STATE=SERIAL] NEWLINE LEVEL
  *

@@ -25,9 +25,7 @@ const FLAG = {
   leaving: 1,
   stuck: 2,
   quorate: 4,
-  sentry: 8,
-  quiet: 16,
-  // Release 0.2 sets 32 as a hint to its sentries.
+  // Release 0.4 decodes 8 and 16 without effect, and 32 is unused.
   packs: 64,
   grace: 128,
 } as const;
@@ -142,7 +140,6 @@ function writeAdvert(writer: ByteWriter, { body, ...advert }: Advert): void {
 
 function readAdvert(reader: ByteReader): Advert {
   const flags = reader.u8();
-  const duty = (["sentry", "quiet"] as const).find((name) => (flags & FLAG[name]) !== 0);
   const sequence = reader.varint();
   const intervalMs = fromTicks(reader.varint());
   const body = {
@@ -163,7 +160,6 @@ function readAdvert(reader: ByteReader): Advert {
     intervalMs,
     leaving: (flags & FLAG.leaving) !== 0,
     stuck: (flags & FLAG.stuck) !== 0,
-    ...(duty && { duty }),
     body,
     heard: readHeard(reader),
   };

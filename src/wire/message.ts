@@ -8,9 +8,6 @@ export interface Heard {
   readonly links: number;
 }
 
-/** In a large cluster of release 0.2, sentries watch all nodes for the quiet ones. */
-export type Duty = "sentry" | "quiet";
-
 /** "I am here, and this is my state": sent to everybody at each interval. */
 export interface Advert {
   readonly kind: "advert";
@@ -21,8 +18,6 @@ export interface Advert {
   readonly leaving: boolean;
   /** The sender's messaging thread runs, but its main loop does not respond. */
   readonly stuck: boolean;
-  /** Decoded, but never sent. A node of release 0.2 that hears a peer without one watches all nodes itself. */
-  readonly duty?: Duty;
   readonly body: AdvertBody;
   readonly heard: readonly Heard[];
 }

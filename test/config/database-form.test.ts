@@ -6,10 +6,6 @@ import { renameEntry } from "../../src/cli/edit/rename-command.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { diffWithRenames } from "../../src/config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../src/config/write/expanded-definition.ts";
-import { refuseApply } from "../../src/controller/requests/apply-refusals.ts";
-import type { RequestPorts } from "../../src/controller/requests/handler-ports.ts";
-import type { Feature } from "../../src/model/cluster/feature.ts";
-import { siteText } from "../support/site-definition.ts";
 
 const file = (db: string, rest = "") => `cluster: data
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: 10.0.0.3 }
@@ -173,55 +169,3 @@ test.each([
   const text = edited(file(before), (draft) => removeNode(draft, "node3"));
   expect(text).toContain(`db: ${after}`);
 });
-
-function refusalWithout(lacking: Feature, text: string) {
-  const definition = loadDefinition(text).definition!;
-  const ports = {
-    cib: () => ({}),
-    definition: () => definition,
-    remnants: () => [],
-    refuseSettings: () => undefined,
-    nodesWithout: (feature: Feature) => (feature === lacking ? ["node3"] : []),
-  } as unknown as RequestPorts;
-  return refuseApply(ports, definition, { method: "config-apply", text, author: "ann" });
-}
-
-test("it is refused while a member runs an earlier release", () => {
-  expect(refusalWithout("postgresql", file(SHORT))).toMatchObject({
-    code: "UNSUPPORTED",
-    message: expect.stringMatching(/^node3 .* postgresql .* earlier release$/),
-  });
-});
-
-test.each([
-  ...[
-    ...["parameters: {}", "hba: []", "restore-command: a", "copy-command: a", "max-lag: 1MB"],
-    ...["replication-tls: require", "replication-ca-file: /a", "read-address: 10.0.0.9/24"],
-    ...["never-confirm: node3", "never-promote: []"],
-  ].map((setting) => [setting.split(":")[0]!, `{ postgresql: { ${setting} } }`, ""]),
-  ["redis", REDIS, ""],
-  [
-    "max-lag",
-    "{ template: t, params: { max_lag: 1MB } }",
-    "templates: { t: { agent: postgresql } }",
-  ],
-  ["max-lag", "{ clone: a, params: { max_lag: 1MB } }", "  a: { agent: postgresql }"],
-])("%s is refused while a member runs 0.3: %s", (name, db, rest) => {
-  const refusal = refusalWithout("database-settings", file(db, rest));
-  expect(refusal?.message).toMatch(new RegExp(`^node3 can't read .* ${name} yet`));
-});
-
-test("sites and a provider's address are refused while a member runs 0.3", () => {
-  const provider =
-    "provider-address: { kind: command, address: a, assign: b, holder: c, targets: node1=a }";
-  expect(refusalWithout("sites", siteText("a: { agent: dummy }"))?.message).toContain("sites");
-  expect(refusalWithout("sites", file(`{ redis: { ${provider} } }`))?.message).toContain(
-    "provider-address",
-  );
-  expect(refusalWithout("sites", file(SHORT))).toBeUndefined();
-});
-
-test.each([SHORT, "{ agent: redis }", "{ agent: dummy, params: { max_lag: 1MB } }"])(
-  "%s is accepted while a member runs 0.3",
-  (db) => expect(refusalWithout("database-settings", file(db))).toBeUndefined(),
-);

@@ -13,12 +13,9 @@ resources:
   web: { agent: ocf:test:web, params: { port: 80 }, meta: { target-role: Stopped } }
 `);
 
-function dc(record: string | undefined, older: readonly string[] = []): ThisNode {
+function dc(record: string | undefined): ThisNode {
   const attributes = record === undefined ? [] : [{ name: HAVE_RUN_RECORD, value: record }];
-  return {
-    ...{ definition, cib: { definition: {}, attributes }, wall: () => 0 },
-    ...{ olderNodes: () => older, members: () => new Map([["node2", 1]]) },
-  } as unknown as ThisNode;
+  return { definition, cib: { definition: {}, attributes }, wall: () => 0 } as unknown as ThisNode;
 }
 
 function isUntried(node: ThisNode, port: string): boolean {
@@ -29,10 +26,8 @@ function isUntried(node: ThisNode, port: string): boolean {
 }
 
 test("everything that is defined at the end of an upgrade counts as having run", () => {
-  expect(new RunConfigurations().nextText(dc(undefined, ["node2"]))).toBeUndefined();
   expect(isUntried(dc(undefined), "80")).toBe(false);
   const record = new RunConfigurations().nextText(dc(undefined));
   expect(isUntried(dc(record), "80")).toBe(false);
   expect(isUntried(dc(record), "8o")).toBe(true);
-  expect(isUntried(dc(record, ["node2"]), "8o")).toBe(false);
 });

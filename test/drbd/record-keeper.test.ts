@@ -12,7 +12,7 @@ function node1(record: string, kernel: string) {
   const world = {
     record,
     kernel,
-    others: [{ name: "node2", role: "full", state: "online", features: ["drbd"] }],
+    others: [{ name: "node2", role: "full", state: "online" }],
     /** Runs once, after the next read of the record or the kernel. */
     between: undefined as (() => Promise<unknown>) | undefined,
   };
@@ -63,7 +63,6 @@ test.each([
   [{ state: "unclean" }, "NODE3.example.org", "marked"],
   [{ state: "offline" }, "node2", "marked"],
   [{ state: "standby" }, "node2", "marked"],
-  [{ features: [] }, "node2", "wait"],
 ])("fence-peer while node2 has %o and DRBD's peer is %s: %s", async (node2, host, outcome) => {
   const { world, fencePeer } = node1("3", ALONE);
   world.others = [

@@ -44,10 +44,7 @@ describe("the packer", () => {
     const posted: MessagingCommand[] = [];
     const made = new MessagePacker((command) => posted.push(command));
     const up = { kind: "peer-up", incarnation: 1, at: 0 } as const;
-    made.received([
-      { ...up, node: "new", advert: body({ readsPacks: true }) },
-      { ...up, node: "old", advert: body() },
-    ]);
+    made.received([{ ...up, node: "new", advert: body({ readsPacks: true }) }]);
     const sendFive = (to: string) => {
       for (let i = 0; i < 5; i++) made.post({ kind: "send", to, payload: bytes(i) });
     };
@@ -64,18 +61,6 @@ describe("the packer", () => {
       expect(payloads()).toHaveLength(before + 2);
       expect(values(payloads().slice(before))).toEqual([0, 1, 2, 3, 4]);
     }
-  });
-
-  test("packs nothing for an earlier release, nor for a node that has returned as one", () => {
-    const { made, sendFive, payloads } = packer();
-    const known = { node: "new", incarnation: 1, at: 0 };
-    made.received([
-      { kind: "peer-down", ...known, reason: "restarted", lastHeard: 0 },
-      { kind: "peer-up", ...known, advert: body() },
-    ]);
-    sendFive("old");
-    sendFive("new");
-    expect(payloads()).toHaveLength(10);
   });
 
   test("logs a pack that it cannot read", () => {

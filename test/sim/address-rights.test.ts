@@ -1,7 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import type { Checker } from "./checkers/checker.ts";
-import type { NodeLayer } from "./composed-daemon.ts";
 import { isolate } from "./grace-cluster.ts";
 import { profileOf, smallCluster, smallDefinition } from "./small-cluster.ts";
 
@@ -12,13 +10,7 @@ const CHAIN = `constraints:
   order: [ { first: fs, then: ip }, { first: ip, then: db } ]\n`;
 
 /** A file system, an address and a database on node1, where the stop of the database hangs. */
-function hangingHolder(
-  ties: string,
-  policy = "stop",
-  meta = "",
-  nodes = 3,
-  wrap = (node: NodeLayer) => node,
-) {
+function hangingHolder(ties: string, policy = "stop", meta = "", nodes = 3) {
   const acts: string[] = [];
   const watch: Checker = {
     name: "acts",
@@ -37,7 +29,7 @@ function hangingHolder(
     1,
     { ...profileOf("calm", nodes), overlapMaxMs: Number.POSITIVE_INFINITY },
     (names) => smallDefinition(names, { resources, properties, fencing: "" }),
-    { moreCheckers: [watch], wrap },
+    { moreCheckers: [watch] },
   );
   cluster.startAll();
   cluster.runFor(8_000);
@@ -124,21 +116,6 @@ constraints:
   cluster.network.healAll();
   cluster.runFor(5_000);
   expect(on("node1").filter((act) => !act.includes(" ip "))).toEqual(["stop db node1"]);
-});
-
-test("beside an earlier release, an address keeps its place in the stop order", () => {
-  const asEarlier = (input: NodeInput): NodeInput => {
-    if (input.kind !== "peer" || input.event.kind !== "peer-up") return input;
-    const { supportsGrace, ...advert } = input.event.advert;
-    return { ...input, event: { ...input.event, advert } };
-  };
-  const { cluster, on } = hangingHolder(GROUP, "stop", "", 3, (node) => ({
-    step: (now, input) => node.step(now, asEarlier(input)),
-    nextDeadline: () => node.nextDeadline(),
-  }));
-  isolate(cluster, "node1");
-  cluster.runFor(8_000);
-  expect(on("node1")).toEqual(["stop db node1"]);
 });
 
 test("every member of a minority releases its addresses", () => {

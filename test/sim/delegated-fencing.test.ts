@@ -1,5 +1,4 @@
-import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { NodeContext } from "../../src/controller/node-context.ts";
+import { describe, expect, test } from "vitest";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
 import { cutsOf, redefine, typeFence, withOptions } from "./fence-commands.ts";
 import { graceCluster, isolate } from "./grace-cluster.ts";
@@ -104,14 +103,6 @@ describe("a device that the DC cannot use", () => {
     typeFence(cluster, dc, "off", peer)();
     cluster.runFor(6_000);
     expect(statusOf(cluster).fencing.devices[0]?.lastCheck?.ok).toBe(false);
-  });
-
-  test("is not called through a node of an earlier release", () => {
-    const { cluster, dc, peer } = fenced();
-    const planted = vi.spyOn(NodeContext.prototype, "olderNodes").mockReturnValue([peer]);
-    onTestFinished(() => planted.mockRestore());
-    cluster.power.refusedCallers = [dc];
-    expect(typeFence(cluster, dc, "off", "node1")().outcome).toBe("failed");
   });
 });
 

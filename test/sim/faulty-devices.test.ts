@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { findProblems } from "../../src/health/problems.ts";
-import { warning } from "../../src/health/warning.ts";
 import type { ControlRequest, FenceReport } from "../../src/model/reports/control.ts";
 import { graceCluster, holderOf, isolate } from "./grace-cluster.ts";
 import { outletsOf } from "./power-plant.ts";
@@ -317,12 +316,6 @@ describe("a failed fencing is no longer reported", () => {
     cluster.runFor(10_000);
     expect(statusOf(cluster).fencing.history).toMatchObject([{ outcome: "failed" }]);
     expect(statusOf(cluster).warnings.map(({ code }) => code)).not.toContain("FENCING_FAILED");
-  });
-
-  test("if an earlier release still reports it for a node that is online", () => {
-    const values = { target: "node1", times: 1, detail: "refused", isSpared: false };
-    const warnings = [warning("FENCING_FAILED", values)];
-    expect(findProblems({ ...statusOf(fencedCluster().cluster), warnings })).toEqual([]);
   });
 
   test("if only an operator wanted it", () => {

@@ -15,13 +15,12 @@ const KEYS_MAX = 2_000;
 
 /** Begins the record of a new cluster, before its first definition. */
 export function recordNothingRun(node: ThisNode): void {
-  if (hasOlderMember(node)) return;
   node.events.propose({ kind: "set-attribute", name: HAVE_RUN_RECORD, value: "" }, () => undefined);
 }
 
 /**
  * Tracks the configurations that have run on any node. A cluster that an earlier release founded has no record, so
- * everything that is defined when its last member is upgraded counts as having run.
+ * everything that is defined at the upgrade counts as having run.
  */
 export class RunConfigurations {
   #text: string | undefined;
@@ -61,7 +60,7 @@ export class RunConfigurations {
   nextText(node: ThisNode): string | undefined {
     const committed = this.#committed(node);
     const isFirst = this.#text === undefined;
-    if (isFirst ? hasOlderMember(node) : this.#uncommitted.size === 0) return this.#text;
+    if (!isFirst && this.#uncommitted.size === 0) return this.#text;
     const keys = [...new Set([...(isFirst ? definedKeys(node) : committed), ...this.#uncommitted])];
     const surplus = keys.length - KEYS_MAX;
     const defined = new Set(surplus > 0 ? definedKeys(node) : []);
@@ -71,8 +70,7 @@ export class RunConfigurations {
 
   #isUntried(node: ThisNode, { operation, resource, agent, digest }: OperationRequest): boolean {
     if (operation !== "start" && operation !== "stop") return false;
-    if (this.has(node, configurationKey(resource, agent, digest)) || hasOlderMember(node))
-      return false;
+    if (this.has(node, configurationKey(resource, agent, digest))) return false;
     if (this.#text === undefined && node.cib.definition !== undefined) return false;
     if (operation === "start") return true;
     // An operation's own parameters give the stop another digest than the start.
@@ -113,8 +111,4 @@ function showsRunning({ operation, intervalMs, status, rc }: OperationRecord): b
 function definedKeys(node: ThisNode): string[] {
   const defined = configurationsOf(node.definition.policy, node.wall());
   return [...defined.values()].flatMap(({ keys }) => keys);
-}
-
-function hasOlderMember(node: ThisNode): boolean {
-  return node.olderNodes().some((name) => node.members().has(name));
 }

@@ -1,6 +1,6 @@
 import type { DeviceCommand, DeviceOutcome } from "../../fencing/fence-types.ts";
 
-/** The messages of a device call that the coordinator delegates to a member. Sent only to 0.4 or later. */
+/** The messages of a device call that the coordinator delegates to a member. */
 export type DeviceMessage = { readonly t: "device"; readonly key: string } & (
   | {
       readonly step: "call";

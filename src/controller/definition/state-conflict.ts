@@ -52,10 +52,6 @@ export function chooseState(
       `start paceline on ${absent}`,
     );
   }
-  const older = node.olderNodes().join(", ");
-  if (older !== "") {
-    return fail("UNSUPPORTED", "the choice needs release 0.4 on all nodes", `upgrade ${older}`);
-  }
   node.send(chosen, { t: "choose-state", author });
   return ok({ node: chosen });
 }

@@ -28,12 +28,9 @@ export function isOrder({ action }: DeviceCommand): boolean {
  * alone: it cannot verify its own fencing, and a host often cannot reach its own BMC.
  */
 export function callersFor(node: ThisNode, target: string): string[] {
-  const older = node.olderNodes();
   const members =
     node.by === undefined || node.isStateDisputed ? [] : [...node.members().keys()].sort();
-  const peers = members.filter(
-    (name) => name !== node.self && name !== target && !older.includes(name),
-  );
+  const peers = members.filter((name) => name !== node.self && name !== target);
   return target === node.self && peers.length > 0 ? peers : [node.self, ...peers];
 }
 

@@ -40,9 +40,9 @@ export function fencingsBack(node: NodeFacts, fencing: FencingState): FencingRec
   return records.filter(({ id }) => !told.has(id));
 }
 
-/** Whether the fencing record of a member may end. An earlier release cannot be asked. */
+/** Whether the fencing record of a member may end. */
 export function mayRejoin(node: ThisNode, fencing: FencingState, name: string): boolean {
-  if (!node.definition.choices.fencingEnabled || node.olderNodes().includes(name)) return true;
+  if (!node.definition.choices.fencingEnabled) return true;
   return returnOf(node, fencing, name)?.answer?.resources.length === 0;
 }
 

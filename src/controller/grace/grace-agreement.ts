@@ -27,16 +27,14 @@ export function peerGraceMs(node: NodeFacts, peer: string): Millis {
 
 /**
  * Ensures that no node keeps its resources for longer than the others wait, even while the setting
- * changes or releases are mixed.
+ * changes.
  *
- * 1. Once every node supports a grace period, the DC records in the CIB which one each node has in force.
+ * 1. Once it has heard every node, the DC records in the CIB which grace period each one has in force.
  * 2. A node keeps its resources for the lowest of its definition's value and all records. It has no grace
- *    if a record is missing, or if a peer last advertised no support: a DC of 0.2 removes no records.
+ *    if a record is missing.
  * 3. The others wait for the higher of their definition's value and the silent node's record.
  */
 export class GraceAgreement {
-  /** Whether the last incarnation heard of each peer supports a grace period. */
-  readonly support = new Map<string, boolean>();
   readonly #writer = new RecordWriter();
 
   /** Rule 2. */
@@ -44,24 +42,24 @@ export class GraceAgreement {
     const records = recordsOf(node);
     let graceMs = quickness(node.definition).graceMs;
     for (const { name } of node.definition.nodes) {
-      graceMs = Math.min(graceMs, this.support.get(name) === false ? 0 : (records.get(name) ?? 0));
+      graceMs = Math.min(graceMs, records.get(name) ?? 0);
     }
     return graceMs;
   }
 
-  /** The nodes that are not known to support a grace period. */
-  unsupported(node: NodeFacts): string[] {
+  /** The nodes that have no record and were never heard. Until they are, no node has a grace to wait for. */
+  #unheard(node: NodeFacts): string[] {
     const records = recordsOf(node);
     return node.definition.nodes
       .map(({ name }) => name)
-      .filter((name) => name !== node.self && !(this.support.get(name) ?? records.has(name)));
+      .filter((name) => name !== node.self && !node.incarnations.has(name) && !records.has(name));
   }
 
   /** The nodes because of which the definition's grace period is not fully in force. */
   lagging(node: NodeFacts): string[] {
     const { graceMs } = quickness(node.definition);
-    const unsupported = graceMs === 0 ? [] : this.unsupported(node);
-    if (unsupported.length > 0) return unsupported;
+    const unheard = graceMs === 0 ? [] : this.#unheard(node);
+    if (unheard.length > 0) return unheard;
     // The records of members follow within a moment.
     return node.definition.nodes
       .map(({ name }) => name)
@@ -75,11 +73,10 @@ export class GraceAgreement {
     const records = recordsOf(node);
     if (version === undefined) return;
     for (const name of node.members().keys()) {
-      const wantedMs = this.support.get(name) === false ? 0 : graceMs;
-      if (wantedMs === (records.get(name) ?? 0)) continue;
+      if (graceMs === (records.get(name) ?? 0)) continue;
       if (name !== node.self && membership.definitionVersionOf(name) !== version) continue;
-      if (!records.has(name) && this.unsupported(node).length > 0) continue;
-      this.#writer.write(node, name, GRACE_RECORD, wantedMs === 0 ? undefined : String(wantedMs));
+      if (!records.has(name) && this.#unheard(node).length > 0) continue;
+      this.#writer.write(node, name, GRACE_RECORD, graceMs === 0 ? undefined : String(graceMs));
     }
   }
 }

@@ -55,8 +55,6 @@ export class Grace {
       this.own.paused(node, event.at, event.ms);
       this.flapping.paused(node, event.at, event.ms);
     }
-    if (event.kind === "peer-up")
-      this.agreement.support.set(event.node, event.advert.supportsGrace === true);
   }
 
   viewed(node: NodeFacts, before: View | undefined, view: View): void {

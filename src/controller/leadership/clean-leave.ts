@@ -153,7 +153,7 @@ export function askToLeave(
 /** Whether the DC may be delaying the leave on purpose (`wind-down.ts`). */
 function mayBeWindingDown(node: ThisNode): boolean {
   const dc = isQuorate(node) ? coordinatorOf(node) : undefined;
-  return dc !== undefined && watchdogWait(node.definition) > 0 && !node.olderNodes().includes(dc);
+  return dc !== undefined && watchdogWait(node.definition) > 0;
 }
 
 /**

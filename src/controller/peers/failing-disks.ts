@@ -31,7 +31,7 @@ export class FailingDisks {
     node.out.push({ kind: "changed" });
   }
 
-  /** `distrusted`: the nodes whose disks the DC already reports, which includes those of 0.2. */
+  /** `distrusted`: the nodes whose disks the DC already reports. */
   warnings(node: NodeFacts, distrusted: readonly string[]): StatusWarning[] {
     const failing = [...distrusted];
     const found: StatusWarning[] = [];

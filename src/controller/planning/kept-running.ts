@@ -82,9 +82,6 @@ function nextEntries(
     return openFencing(node.cib.fencing, name) === undefined ? entries : [];
   const status = coordinator.status.get(name);
   if (status === undefined) return entries;
-  const older = node.olderNodes();
-  // The guardian of an earlier release stops everything.
-  if (older.includes(name)) return [];
   const kept = entries.filter(({ isReleased }) => !isReleased);
   const next = new Map<string, KeptEntry>();
   for (const entry of status.attributes[KEPT_KNOWN] === serial ? kept : entries) {
@@ -96,7 +93,7 @@ function nextEntries(
   const roots = unmanaged.filter(
     (each) => !each.blocked || keptIds.has(resourceIdOf(each.resource)),
   );
-  const placements = older.length > 0 ? [] : (coordinator.plan?.placements ?? []);
+  const placements = node.olderNodes().length > 0 ? [] : (coordinator.plan?.placements ?? []);
   for (const { resource: id, current } of withDependencies(node, name, roots, placements)) {
     // The node knows the instance of an anonymous clone without its number.
     const resource = historyOf(id, status.history) === undefined ? resourceIdOf(id) : id;

@@ -1,18 +1,8 @@
 import { presentMessage, presentNodes } from "../../cib/away-nodes.ts";
 import { unfencingLevels } from "../../fencing/device-use.ts";
-import type { Feature } from "../../model/cluster/feature.ts";
-import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import { GRACE_PERIOD } from "../../model/definition/grace-period.ts";
-import { sitesOf } from "../../model/definition/node-sites.ts";
-import {
-  type PolicyDefinition,
-  type PrimitiveDefinition,
-  primitivesIn,
-  type ResourceDefinition,
-} from "../../model/definition/policy-definition.ts";
+import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { writtenProperty } from "../../model/definition/property-values.ts";
-import { PROVIDER_ADDRESS } from "../../model/definition/provider-address.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
@@ -23,85 +13,6 @@ import type { RequestPorts } from "./handler-ports.ts";
 const CONFLICT_HINT = "see the difference: `paceline config diff`; then apply again";
 const PRESENT_HINT =
   "stop paceline there first: systemctl disable --now paceline (its resources move away); or, if it is permanently off: paceline fence confirm NODE";
-
-const LATER_POSTGRESQL_PARAMS = [
-  ...["parameters", "hba", "restore_command", "copy_command", "replication_tls"],
-  ...["replication_ca_file", "max_lag", "never_confirm", "never_promote", "read_address"],
-];
-
-/** The parts of a definition that earlier releases cannot read, each with the feature that it requires. */
-function laterParts({
-  nodes,
-  services,
-  drills,
-  notify,
-  policy,
-  checks,
-  shortForms,
-}: Definition): [string, Feature][] {
-  const hasRequires = policy.constraints.some((each) => {
-    return each.kind === "location" && each.setting === "requires";
-  });
-  const hasWeight = services?.some(({ quorumWeight }) => quorumWeight !== undefined) === true;
-  const hasLocalServer = (services ?? []).some(({ address, servers }) =>
-    servers.some((server) => server.address === address),
-  );
-  const hasCredentials = (services ?? []).some(({ servers }) =>
-    servers.some(({ check }) => check !== undefined && "credentials" in check),
-  );
-  const primitives = [...policy.resources.flatMap(primitivesIn), ...policy.templates];
-  const hasAgent = (type: string): boolean =>
-    primitives.some(({ agent }) => agent?.provider === "paceline" && agent.type === type);
-  const parts: readonly [string, Feature, boolean][] = [
-    ["services", "services", services !== undefined],
-    ["a service's quorum by weight", "service-weight", hasWeight],
-    ["credentials of a check", "check-credentials", hasCredentials],
-    ["virtual_mac", "virtual-mac", [...policy.resources, ...policy.templates].some(hasVirtualMac)],
-    ["disk, memory and load checks", "capacity-checks", checks.some(isCapacityCheck)],
-    ["mounted in a disk check", "mounted-check", checks.some((each) => "isMountPoint" in each)],
-    ["the agent provider-address", "provider-address", hasAgent(PROVIDER_ADDRESS)],
-    ["the agent probe-port", "probe-port", hasAgent("probe-port")],
-    ["a postgresql resource", "postgresql", hasAgent("postgresql")],
-    ["a mysql resource", "mysql", hasAgent("mysql")],
-    ["sites", "sites", sitesOf(nodes).length > 0],
-    ["a database's provider-address", "sites", shortForms?.includes(PROVIDER_ADDRESS) === true],
-    ["the agent redis", "redis", hasAgent("redis")],
-    ["the short form redis", "database-settings", shortForms?.includes("redis") === true],
-    ...LATER_POSTGRESQL_PARAMS.map((name): [string, Feature, boolean] => [
-      `PostgreSQL's setting ${name.replaceAll("_", "-")}`,
-      "database-settings",
-      hasPostgresqlParam(policy, name),
-    ]),
-    ["a server on its service's address", "local-servers", hasLocalServer],
-    ["drills", "drill", drills !== undefined],
-    ["notify", "requires", notify !== undefined],
-    ["requires", "requires", hasRequires],
-    ["standing-orders", "standing", writtenProperty(policy, "standing-orders") !== undefined],
-    ["observe-only", "observe-only", writtenProperty(policy, "observe-only") !== undefined],
-    [GRACE_PERIOD, "grace-period", writtenProperty(policy, GRACE_PERIOD) !== undefined],
-  ];
-  return parts.filter(([, , isThere]) => isThere).map(([part, feature]) => [part, feature]);
-}
-
-/** A primitive also gets the parameters of its template, group and clone. */
-function hasPostgresqlParam({ resources, templates }: PolicyDefinition, name: string): boolean {
-  const isPostgresql = ({ agent, template }: PrimitiveDefinition): boolean => {
-    const used = agent ?? templates.find(({ id }) => id === template)?.agent;
-    return used?.provider === "paceline" && used.type === "postgresql";
-  };
-  return [...resources, ...templates]
-    .flatMap((outer) => {
-      const servers = primitivesIn(outer).filter(isPostgresql);
-      return servers.length === 0 ? [] : [outer, ...servers];
-    })
-    .some(({ params }) => params.some(({ values }) => values.has(name)));
-}
-
-function hasVirtualMac(resource: ResourceDefinition): boolean {
-  return [resource, ...primitivesIn(resource)].some(({ params }) =>
-    params.some(({ values }) => values.get("virtual_mac")),
-  );
-}
 
 /** Adds a hint to a refusal by the CIB. */
 export function withHint(refusal: ControlFailure): ControlFailure {
@@ -125,10 +36,12 @@ export function refuseApply(
     const message = `version ${current.version} by ${current.author} is in force, not ${baseVersion}`;
     return fail("CONFLICT", message, CONFLICT_HINT);
   }
-  for (const [part, feature] of laterParts(definition)) {
-    const older = ports.nodesWithout(feature);
-    if (older.length === 0) continue;
-    const message = `${older.join(", ")} can't read ${part} yet: the daemon there runs an earlier release`;
+  const older =
+    writtenProperty(definition.policy, "standing-orders") === undefined
+      ? []
+      : ports.nodesWithout("standing");
+  if (older.length > 0) {
+    const message = `${older.join(", ")} can't read standing-orders yet: the daemon there runs an earlier release`;
     return fail("UNSUPPORTED", message, "upgrade paceline there first");
   }
   const next = definition.nodes.map(({ name }) => name);

@@ -60,10 +60,6 @@ function refuseCutOff(
   if (known === undefined) {
     return fail("NODE_OFFLINE", `${target} is not online, so it cannot be cut off`);
   }
-  if (known.features?.includes("drill") !== true) {
-    const message = `the daemon on ${target} runs an earlier release, which does not support drills with --hard`;
-    return fail("UNSUPPORTED", message, `upgrade paceline on ${target} and restart its daemon`);
-  }
   const { choices, quorum } = node.definition;
   if (!choices.fencingEnabled) return undefined;
   if (quorum.twoNode) {

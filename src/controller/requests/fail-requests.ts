@@ -95,9 +95,6 @@ export function handleFailRequest(
   if (by?.acting !== false) respond(notQuorate());
   else if (known === undefined) {
     respond(fail("NODE_OFFLINE", `${target} is not online, so a resource cannot be failed there`));
-  } else if (known.features?.includes("fail") !== true) {
-    const message = `the daemon on ${target} runs an earlier release, which cannot fail a resource`;
-    respond(fail("UNSUPPORTED", message, `upgrade paceline on ${target} and restart its daemon`));
   } else if (name === undefined) {
     respond(fail("NOT_ACTIVE", `${resource} is not active on ${target}`, "see `paceline status`"));
   } else {

@@ -83,11 +83,6 @@ export class ClusterRecovery {
       const message = `${running} is a member right now, so it is running: nothing was changed`;
       return fail("NODE_ALIVE", message, "name only the nodes that are off");
     }
-    const older = node.olderNodes().filter((name) => members.has(name));
-    if (older.length > 0) {
-      const message = "the recovery needs release 0.4 on all running nodes: nothing was changed";
-      return fail("UNSUPPORTED", message, `upgrade ${older.join(", ")}`);
-    }
     // The leader would restore the votes that no node has, and lose its quorum again.
     const { nodes, quorum } = node.definition;
     if ((quorum.expectedVotes ?? 0) <= nodes.reduce((sum, { votes }) => sum + votes, 0))

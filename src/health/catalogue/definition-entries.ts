@@ -58,8 +58,7 @@ export const DEFINITION_ENTRIES = {
     meaning: "Nodes have not acknowledged the grace period.",
     message: ({ nodes }) =>
       `the grace period is not in force until ${nodes.join(", ")} ${nodes.length === 1 ? "has" : "have"} acknowledged it: a short interruption may stop resources or fence a node`,
-    remedy: () =>
-      "run paceline 0.3 or later on every node, or remove nodes that are gone from the definition",
+    remedy: () => "start paceline on every node, or remove nodes that are gone from the definition",
     example: { nodes: ["node2"] },
   }),
 };

@@ -8,7 +8,7 @@ import { FEW_BYTES, packed, unpacked } from "./message-packs.ts";
  */
 export class MessagePacker {
   readonly #post: (command: MessagingCommand) => void;
-  /** Peers that are up and read packs. */
+  /** Peers that are up. */
   readonly #readers = new Set<string>();
   readonly #held = new Map<string, Uint8Array[]>();
 
@@ -29,7 +29,7 @@ export class MessagePacker {
   /** The same events, with each pack replaced by its messages. */
   received(events: readonly (PeerEvent | Note)[]): (PeerEvent | Note)[] {
     return events.flatMap<PeerEvent | Note>((event) => {
-      if (event.kind === "peer-up" && event.advert.readsPacks) this.#readers.add(event.node);
+      if (event.kind === "peer-up") this.#readers.add(event.node);
       else if (event.kind === "peer-down") this.#readers.delete(event.node);
       if (event.kind !== "message") return event;
       const messages = unpacked(event.payload);

@@ -6,7 +6,7 @@ import { constants, deflateRawSync, inflateRawSync } from "node:zlib";
  *
  *     0, then deflated (RFC 1951): for each message its length (4 bytes, big-endian) and its bytes
  *
- * Messages are JSON, so none begins with 0. Only a node that advertises `readsPacks` is sent any.
+ * Messages are JSON, so none begins with 0.
  */
 const MARK = 0;
 const LENGTH_BYTES = 4;

@@ -8,11 +8,11 @@ export const PINGS = 6;
 const STREAK_INTERVALS = 3;
 
 /**
- * Ping numbers start at `MISSING` if the sender misses multicast, and otherwise at `NOT_MISSING`. Earlier
- * releases count from 0, and echo any number.
+ * Ping numbers start at `MISSING` if the sender misses multicast, and otherwise at `NOT_MISSING`. Release 0.4
+ * relies on both values.
  */
 export const MISSING = 2 ** 41;
-export const NOT_MISSING = 2 ** 40;
+const NOT_MISSING = 2 ** 40;
 
 /** Whether the peer needs a unicast copy of a multicast frame. `isNews` marks changed content. */
 export function needsCopies(

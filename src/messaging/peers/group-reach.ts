@@ -2,7 +2,7 @@ import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import { multicastMissedWords } from "../../model/text/multicast-words.ts";
 import { suspectAfter } from "../detector/detector-timing.ts";
-import { continuesStreak, MISSING, NOT_MISSING, PINGS } from "./group-fallback.ts";
+import { continuesStreak, MISSING, PINGS } from "./group-fallback.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import { NO_STREAK, type PeerLink, type RemotePeer, type Streak } from "./remote-peer.ts";
 
@@ -63,8 +63,7 @@ export class GroupReach {
     const { intervalMs } = peer.detector;
     const isInTime = continuesStreak(group.pings.at, now, intervalMs);
     group.pings = extendStreak(isInTime ? group.pings : NO_STREAK, now, intervalMs);
-    const isOlder = number < NOT_MISSING;
-    if (isOlder ? group.pings.length >= PINGS : number >= MISSING) this.#copy(peer, link);
+    if (number >= MISSING) this.#copy(peer, link);
     return group.pings.length > 1 || peer.links.every(({ hearsUs }) => !hearsUs);
   }
 

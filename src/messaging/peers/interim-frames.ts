@@ -34,9 +34,6 @@ const SHORTEST_INTERVAL_MS: Millis = 50;
 /** Marks a stand-in heartbeat. No ping uses this nonce, so it is never mistaken for an answer. */
 export const NO_NONCE = Number.MAX_SAFE_INTEGER;
 
-/** The addressee of the stand-in heartbeats that release 0.2 sends to all peers of a large cluster. */
-export const ANYBODY = "";
-
 /**
  * Seals heartbeats for the time between this daemon's death and its successor's first frame. They are
  * unsolicited pongs with reserved, high counters. A peer that receives one rejects all ordinary frames of

@@ -16,9 +16,9 @@ export interface AdvertBody {
   readonly activeDigest: string;
   /** The number of running operations when another field last changed. It is only a hint. */
   readonly load: number;
-  /** The node accepts packed messages (`io/transport/message-packs.ts`). */
+  /** Always sent: without it, release 0.4 sends no packed messages (`io/transport/message-packs.ts`). */
   readonly readsPacks?: true;
-  /** It waits for the grace period of a silent node (`controller/grace/grace-agreement.ts`). */
+  /** Always sent: without it, release 0.4 suspends the grace period. */
   readonly supportsGrace?: true;
   /** The sender's `PROTOCOL_LEVEL`; absent before 0.4. */
   readonly level?: number;
