@@ -300,8 +300,6 @@ export interface RaftOptions {
 
 /** The facts about the cluster on which a forced takeover depends. */
 export interface TakeoverPorts {
-  /** All nodes can yield to a newer epoch. */
-  isSupported(): boolean;
   /** Peers can continue without this node while its daemon runs and does not notice. */
   mayBeExcluded(): boolean;
   /** The commands to commit with a takeover or recovery whose log, which ends in `entries`, may be outdated. */

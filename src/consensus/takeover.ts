@@ -60,14 +60,14 @@ export function takeOverAlone(core: RaftCore): boolean {
 
 /** Starts an epoch for a leader that several nodes have elected after they were forced to continue. */
 export function takeOverTogether(core: RaftCore): void {
-  if (core.options.takeovers?.isSupported() !== true || core.log.lastIndex === 0) return;
+  if (core.options.takeovers === undefined || core.log.lastIndex === 0) return;
   const isConfirmed = mayBeOutdated(core) && needsConfirmation(core, core.voters, core.granted);
   if (isConfirmed || core.boot.unheard().length > 0) takeOver(core, core.voters);
 }
 
 /** After `node recover`, a leader's log may be as outdated as after a takeover. No node is expected to yield. */
 export function recordAcceptedLoss(core: RaftCore): void {
-  if (!core.lost.mayLackChange() || core.options.takeovers?.isSupported() !== true) return;
+  if (!core.lost.mayLackChange() || core.options.takeovers === undefined) return;
   recordOutdated(core, takeoverId(core.self, core.options.incarnation, core.term));
 }
 
@@ -92,11 +92,6 @@ function needsConfirmation(core: RaftCore, voters: VoterSet, nodes: ReadonlySet<
 function takeOver(core: RaftCore, voters: VoterSet): void {
   const { self, options, log } = core;
   const { founding } = log.latestVoters();
-  if (options.takeovers?.isSupported() !== true) {
-    // An older release cannot yield. The higher term at least makes it notice a contradiction.
-    commitEpoch(core, voters, founding);
-    return;
-  }
   const id = takeoverId(self, options.incarnation, core.term, log);
   // `wait-for-all: false` asks for an unattended start, and accepts this risk in advance.
   const isUnattended = core.rules.afterBoot === "fence" && confirmedOff(core).length === 0;

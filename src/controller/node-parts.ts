@@ -73,7 +73,6 @@ export class NodeParts {
     this.peers = new Peers(options);
     this.admission = new Admission(node, this.peers, () => this.planning.coordinator.status);
     this.definition = new ClusterDefinition(options, {
-      isSupported: () => node.olderNodes().length === 0,
       mayBeExcluded: () =>
         mayExcludeRunningNode(node.definition, withAgentFacts(node, this.fencing)),
     });

@@ -117,7 +117,6 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       activeDefinition.withOverride(node.cib, override, node.wall(), removed),
     withDefinition: (next, carry) =>
       activeDefinition.withDefinition(carriedOver(node.cib, carry), next, node.wall()),
-    olderNodes: () => node.olderNodes(),
     ...forecastPorts(parts),
     refuseSettings: (next) => refuseSettings(runningCluster(parts), next),
     lastRuns: (instances) => lastRuns(coordinator.status, instances),

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { readOfflineSettings } from "../../src/io/storage/offline-settings-file.ts";
-import { FEATURES } from "../../src/model/cluster/feature.ts";
 import { fakeDaemon } from "./fake-daemon.ts";
 import { node, report } from "./report-fixture.ts";
 
@@ -13,11 +12,7 @@ const TEXT = "cluster: shop\nnodes: { node1: 10.0.0.1, node2: 10.0.0.2, node3: 1
 let directory = "";
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "paceline-settings-"));
-  const nodes = [
-    node("node1", { features: ["log"] }),
-    node("node2", { features: FEATURES }),
-    node("node3", { state: "offline" }),
-  ];
+  const nodes = [node("node1"), node("node2"), node("node3", { state: "offline" })];
   daemon.status = report({ nodes, dc: "node1" });
   daemon.answers = {
     "config-show": { ok: true, result: { version: 7, text: TEXT } },
@@ -30,12 +25,6 @@ function applying(text: string): string {
   writeFileSync(join(directory, "next.yaml"), text);
   return `config apply ${directory}/next.yaml`;
 }
-
-test("a new port is not sent to a DC that would accept it", async () => {
-  const err = expect.stringContaining("1. on node1: upgrade paceline");
-  expect(await run(applying(`${TEXT}messaging: { port: 7701 }\n`))).toMatchObject({ exit: 1, err });
-  expect(daemon.requests.map(({ method }) => method)).not.toContain("config-apply");
-});
 
 test("a new address of an absent node needs confirmation on a terminal", async () => {
   const command = applying(TEXT.replace("10.0.0.3", "10.0.0.33"));

@@ -3,7 +3,6 @@ import { agentRecords, markOutdated, outdatedRecords } from "../../src/cib/agent
 import { applyCommand, emptyCib } from "../../src/cib/apply-command.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { planRenames } from "../../src/controller/renames/rename-plan.ts";
-import { refuseBesideOlder } from "../../src/controller/renames/rename-refusals.ts";
 import { RECORD_PREFIX } from "../../src/model/agents/agent-record.ts";
 import type { CibCommand, OverrideKind } from "../../src/model/cluster/cib.ts";
 import { overrideId } from "../../src/model/cluster/override-id.ts";
@@ -184,12 +183,4 @@ test("an attribute that a rule still uses keeps its name, and a pattern causes a
     store.commit({ kind: "set-attribute", node: "n1", name, value: "1" });
   expect(store.apply(plain("b"), rule).warnings[0]?.code).toBe("RENAME_CHANGES_PATTERN");
   expect(store.cib.attributes?.map(({ name }) => name)).toEqual(["a-ok", "master-b"]);
-});
-
-test("an older node prevents only a rename that moves state", () => {
-  const store = new Store(plain("a"));
-  expect(refuseBesideOlder(store.apply(plain("b")), ["n2"])).toBeUndefined();
-  expect(refuseBesideOlder(store.override("stop", "b").apply(plain("c")), ["n2"])?.code).toBe(
-    "UNSUPPORTED",
-  );
 });

@@ -2,12 +2,11 @@ import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-
 import type { NodeMachine } from "../../src/controller/node.ts";
 import type { ClusterRun } from "./cluster-simulation.ts";
 
-/** Makes every node see its peers at that protocol level, as during an upgrade. Before 0.4 there is no level. */
-export function withPeersAt(level: number | undefined): NonNullable<ClusterRun["wrap"]> {
+/** Makes every node see its peers at that protocol level, as during an upgrade. */
+export function withPeersAt(level: number): NonNullable<ClusterRun["wrap"]> {
   const asEarlier = (input: NodeInput): NodeInput => {
     if (input.kind !== "peer" || input.event.kind !== "peer-up") return input;
-    const { level: _current, ...advert } = input.event.advert;
-    return { ...input, event: { ...input.event, advert: { ...advert, ...(level && { level }) } } };
+    return { ...input, event: { ...input.event, advert: { ...input.event.advert, level } } };
   };
   return (node) => ({
     step: (now, input) => node.step(now, asEarlier(input)),

@@ -2,7 +2,6 @@ import { describe, expect, test } from "vitest";
 import { confirmRisks } from "../../src/cli/fence/confirm-risks.ts";
 import { loadRaftState } from "../../src/consensus/raft-codec.ts";
 import { LAST_CHANGE_KEY } from "../../src/model/cluster/last-change.ts";
-import { withPeersAt } from "./earlier-peers.ts";
 import { OutageCluster, type OutageSetup } from "./outage-cluster.ts";
 
 const STOP_DB = {
@@ -243,16 +242,4 @@ test("half of four nodes takes over, and the other half waits and yields", () =>
   four.heal();
   four.expectUnited();
   expect(four.problems("node4")).toContain("paceline node acknowledge node1");
-});
-
-test("beside an earlier release, a takeover starts no epoch, and status reports a contradiction", () => {
-  const pair = takenOver((each) => [each.edit("node1", "alone"), each.cluster.runFor(1_000)], {
-    mayFork: true,
-    wrap: withPeersAt(undefined),
-  });
-  expect(pair.cluster.observe(pair.cluster.host("node2"))?.epoch).not.toContain(" ");
-  pair.boot("node1");
-  pair.cluster.runFor(10_000);
-  expect(pair.problems("node1")).toContain("contradicts");
-  expect(pair.problems("node2")).toContain("node1 does not accept the cluster's state");
 });

@@ -1,5 +1,4 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { NodeContext } from "../../src/controller/node-context.ts";
 import { OrderExecutor } from "../../src/controller/state/order-executor.ts";
 import { cutsOf, redefine, typeFence, withOptions } from "./fence-commands.ts";
 import { type GraceSetup, graceCluster, holderOf, isolate } from "./grace-cluster.ts";
@@ -173,12 +172,6 @@ describe("the wait of the idle node", () => {
     built.cluster.runFor(30_000);
     expect(built.acts).toContain("fence node2");
     expect(waited(built)).toBe(15);
-  });
-
-  test("outlasts the latest attempt of a 0.3 peer", () => {
-    const planted = vi.spyOn(NodeContext.prototype, "olderNodes").mockReturnValue(["node1"]);
-    onTestFinished(() => planted.mockRestore());
-    expect(waited(pair(0))).toBe(19);
   });
 
   test.each([

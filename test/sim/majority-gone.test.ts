@@ -371,17 +371,4 @@ describe("the command is refused", () => {
     const site = oneOfThree({ quorum: "expected-votes: 4" });
     expectRefused(site, "node3", ["node1", "node2"], "UNSUPPORTED");
   });
-
-  test("if a survivor runs an earlier release, but not if a lost node does", () => {
-    const asEarlier = (input: NodeInput): NodeInput => {
-      if (input.kind !== "peer" || input.event.kind !== "peer-up") return input;
-      const { level, ...advert } = input.event.advert;
-      return input.event.node === "node5" ? { ...input, event: { ...input.event, advert } } : input;
-    };
-    const { site } = twoOfFive({ ...UNFENCED, wrap: rewritingInputs(asEarlier) });
-    expectRefused(site, "node4", MAJORITY, "UNSUPPORTED");
-    lose(site, "node5");
-    const report = recovered(site, "node4", [...MAJORITY, "node5"]);
-    expect(report).toMatchObject({ olderNodes: expect.arrayContaining(["node5"]) });
-  });
 });

@@ -149,9 +149,7 @@ export class ClusterBlocks {
     const ids = recordedBlocks(node.cib).flatMap((each) =>
       each.node === node.self ? each.id : [],
     );
-    // The DC of an earlier release would ignore the record.
-    if (ids.length > 0 && node.olderNodes().length === 0)
-      node.events.add("lrm", { kind: "blocks-recorded", ids });
+    if (ids.length > 0) node.events.add("lrm", { kind: "blocks-recorded", ids });
   }
 
   /** If the resource has just been removed, any that has never run may be its new name. */

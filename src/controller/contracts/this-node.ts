@@ -21,7 +21,7 @@ export interface ThisNode extends NodeFacts {
   readonly isStateDisputed: boolean;
   /** The grace period of this node; 0 if none is in force. */
   readonly graceMs: Millis;
-  /** The nodes that are not known to run 0.4 or later. Rules that they would misunderstand must wait. */
+  /** The nodes that were last heard with a release before 0.4. They are never members. */
   olderNodes(): readonly string[];
   silenceOf(peer: string): Silence | undefined;
   /** Sends a message. A message to this node itself is delivered within the same step. */

@@ -25,8 +25,7 @@ export function isStateDisputed(
 export function conflictWarnings(node: ThisNode, store: ReplicatedCib): StatusWarning[] {
   const others = [...store.lost.conflicting.keys()].sort();
   if (others.length > 0) {
-    const canChoose = node.olderNodes().length === 0;
-    return [warning("STATE_CONFLICT", { node: node.self, others, canChoose })];
+    return [warning("STATE_CONFLICT", { node: node.self, others, canChoose: true })];
   }
   const nodes = store.stalledPeers(node.now);
   return nodes.length === 0 ? [] : [warning("STATE_NOT_ACCEPTED", { nodes })];

@@ -76,13 +76,13 @@ export function committedTurn(node: ThisNode): Turn | undefined {
   return position === undefined ? undefined : { position, isTie: record.isTie };
 }
 
-/** The two voters, if a split makes them fence each other and both read the record. */
+/** The two voters, if a split makes them fence each other. */
 export function pairOf(node: ThisNode): [string, string] | undefined {
   const { nodes, choices, fencing, quorum } = node.definition;
   if (!choices.fencingEnabled || fencing.devices.length === 0) return undefined;
   if (quorum.arbiter !== undefined || quorum.disk !== undefined) return undefined;
   const [a, b, third] = nodes.flatMap(({ name, votes }) => (votes > 0 ? name : [])).sort();
-  return a && b && !third && node.olderNodes().length === 0 ? [a, b] : undefined;
+  return a && b && !third ? [a, b] : undefined;
 }
 
 function readRecord(

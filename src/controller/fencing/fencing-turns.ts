@@ -1,7 +1,7 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import { isActing, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { PRIORITY_DELAY_MS, priorityDelay, type Turn } from "../settings/fencing-priority.ts";
+import { priorityDelay, type Turn } from "../settings/fencing-priority.ts";
 import { deviceDelay } from "./fencing-order.ts";
 import { offTime } from "./off-times.ts";
 
@@ -98,14 +98,10 @@ function scheduleOf(
   const { position, isTie } = turn;
   const own = longestTurn(node, sides.other, isTie);
   const other = longestTurn(node, sides.own, isTie);
-  // In a tie, a release before 0.4 fences after its fixed delays, even if it is last by name.
-  const olderMs = node.olderNodes().includes(target)
-    ? (priorityDelay(node.definition) ?? PRIORITY_DELAY_MS) + PRIORITY_DELAY_MS
-    : 0;
   const waits = [
     0,
-    olderMs + other.lengthMs,
-    (olderMs || own.lengthMs) + longestTurn(node, sides.own, true).lengthMs,
+    other.lengthMs,
+    own.lengthMs + longestTurn(node, sides.own, true).lengthMs,
   ] as const;
   return {
     firstAt: from + waits[position],

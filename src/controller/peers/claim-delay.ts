@@ -31,11 +31,7 @@ export class ServedShares {
     const facts = [plan, node.cib];
     if (plan === undefined || !isDc(node) || facts.every((each, i) => each === this.#facts[i]))
       return;
-    if (
-      node.olderNodes().length > 0 ||
-      definition.nodes.some(({ name }) => this.#writer.isOpen(name, RECORD))
-    )
-      return;
+    if (definition.nodes.some(({ name }) => this.#writer.isOpen(name, RECORD))) return;
     this.#facts = facts;
     for (const name of node.members().keys()) {
       const { priority, count } = plannedShare(definition, plan, name, quickness(definition).quick);
@@ -60,7 +56,7 @@ export function claimDelay(
     node,
     electorate.filter((name) => !members.has(name)),
   );
-  const order = node.olderNodes().length > 0 ? 0 : compareShares(here, there);
+  const order = compareShares(here, there);
   if (order === 0) return hasLostDc ? DC_LEAD_MS : 0;
   const limitMs = Math.max(LIMIT_MS, configuredGraceMs(policy) / 4);
   return order > 0 ? 0 : Math.min(limitMs, CLAIM_MS + messaging.advertIntervalMs);

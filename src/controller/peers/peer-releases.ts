@@ -4,7 +4,10 @@ import type { PeerEvent } from "../../model/cluster/peer.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
-/** The protocol levels of 0.4 (epochs, final fencing, head starts) and 0.5 (seats, reports of waiting nodes). */
+/**
+ * The protocol levels of 0.4 (epochs, final fencing, head starts) and 0.5 (seats, reports of waiting nodes). Release 0.4
+ * applies its rules only to the nodes that it has heard, or that the record of level 4 lists.
+ */
 const LEVEL = { epochs: 4, seats: 5 } as const;
 
 /** A cluster attribute: the nodes that support that protocol level, separated by spaces. */
@@ -25,8 +28,13 @@ export class PeerReleases {
     if (event.kind === "unreadable" && event.isOlder) this.#levels.set(event.node, 0);
   }
 
+  /** The nodes that were last heard with a release before 0.4. */
+  olderNodes({ definition }: NodeFacts): string[] {
+    return definition.nodes.flatMap(({ name }) => (this.#levels.get(name) === 0 ? name : []));
+  }
+
   /** The nodes that are not known to support a level. */
-  olderNodes(node: NodeFacts, level: number = LEVEL.epochs): string[] {
+  #below(node: NodeFacts, level: number): string[] {
     const isCurrent = (name: string): boolean => {
       const heard = this.#levels.get(name);
       if (name === node.self || heard !== undefined) return (heard ?? level) >= level;
@@ -36,7 +44,7 @@ export class PeerReleases {
   }
 
   seatSupport(node: NodeFacts): SeatSupport {
-    const older = this.olderNodes(node, LEVEL.seats);
+    const older = this.#below(node, LEVEL.seats);
     if (older.length === 0) return "all";
     return older.some((name) => this.#levels.has(name)) ? "lacking" : "unknown";
   }
@@ -46,7 +54,7 @@ export class PeerReleases {
     const { nodes } = node.definition;
     if (!isDc(node) || nodes.length < 2 || node.cib.definition === undefined) return;
     for (const level of Object.values(LEVEL)) {
-      const older = this.olderNodes(node, level);
+      const older = this.#below(node, level);
       const recorded = recordOf(node, level);
       if (this.#writing.has(level) || (recorded === undefined && older.length > 0)) continue;
       const value = nodes.flatMap(({ name }) => (older.includes(name) ? [] : name)).join(" ");

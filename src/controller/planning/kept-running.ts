@@ -93,7 +93,7 @@ function nextEntries(
   const roots = unmanaged.filter(
     (each) => !each.blocked || keptIds.has(resourceIdOf(each.resource)),
   );
-  const placements = node.olderNodes().length > 0 ? [] : (coordinator.plan?.placements ?? []);
+  const placements = coordinator.plan?.placements ?? [];
   for (const { resource: id, current } of withDependencies(node, name, roots, placements)) {
     // The node knows the instance of an anonymous clone without its number.
     const resource = historyOf(id, status.history) === undefined ? resourceIdOf(id) : id;

@@ -3,19 +3,6 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { fail } from "../contracts/replies.ts";
 import type { RenamePlan } from "./rename-plan.ts";
 
-/** An older node would apply the definition alone, and act on the old overrides as the DC. */
-export function refuseBesideOlder(
-  plan: RenamePlan,
-  older: readonly string[],
-): ControlFailure | undefined {
-  if (!plan.changesState || older.length === 0) return undefined;
-  return fail(
-    "UNSUPPORTED",
-    `this change moves overrides or records to another name, which needs 0.4 on ${older.join(", ")}: nothing was changed`,
-    "upgrade and start paceline there first, or keep the names",
-  );
-}
-
 /** Refuses the renames that are safe only for a stopped resource. */
 export function refuseWhileActive(
   { renamed, owned, after }: RenamePlan,

@@ -44,8 +44,6 @@ export interface RequestPorts {
   /** The policy with one more override, and without those whose ids are `removed`. */
   withOverride(override: Override | undefined, removed?: readonly string[]): PolicyDefinition;
   withDefinition(definition: Definition, carry?: CarryOver): PolicyDefinition;
-  /** The nodes, present or not, that are not known to run this release. */
-  olderNodes(): readonly string[];
   /** The reason why the running cluster cannot change to these settings, if any. */
   refuseSettings(definition: Definition): ControlFailure | undefined;
   /** The members that lack a feature. */

@@ -3,7 +3,7 @@ import type { Definition } from "../../model/definition/definition.ts";
 import type { Respond } from "../contracts/replies.ts";
 import { refuseForgottenResources } from "../remnants/remnant-refusals.ts";
 import { planRenames, type RenamePlan } from "../renames/rename-plan.ts";
-import { refuseBesideOlder, refuseWhileActive } from "../renames/rename-refusals.ts";
+import { refuseWhileActive } from "../renames/rename-refusals.ts";
 import type { PlannedChanges, RequestPorts } from "./handler-ports.ts";
 
 /** Calls `then` with the renames of an edit, or `respond` with a refusal. */
@@ -14,13 +14,9 @@ export function withRenames(
   then: (plan: RenamePlan) => void,
 ): void {
   const { ports } = requests;
-  const planned = planRenames(ports.cib(), committedDefinition(ports), next);
-  const older = ports.olderNodes();
-  const plan = older.length === 0 ? planned : { ...planned, carry: undefined };
-  const refused =
-    refuseBesideOlder(plan, older) ??
-    // Another resource may take over the name, so that the definition still has it.
-    refuseForgottenResources(ports.remnants(), (id) => plan.renamed.has(id));
+  const plan = planRenames(ports.cib(), committedDefinition(ports), next);
+  // Another resource may take over the name, so that the definition still has it.
+  const refused = refuseForgottenResources(ports.remnants(), (id) => plan.renamed.has(id));
   if (refused !== undefined) respond(refused);
   else if (plan.renamed.size === 0) then(plan);
   else {

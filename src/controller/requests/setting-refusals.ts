@@ -38,7 +38,7 @@ export function refuseSettings(
   const stopped = changedStoppedPaths(node.definition, next).filter(
     (path) => !isUsedByAll(status, path, stoppedValue(next, path)),
   );
-  if (stopped.length > 0) return stoppedRefusal(stopped, next, node.olderNodes());
+  if (stopped.length > 0) return stoppedRefusal(stopped, next);
   return refuseAddresses(cluster, next) ?? refuseVotes(cluster, next) ?? refuseInterval(node, next);
 }
 

@@ -15,7 +15,7 @@ export function withWatch(
 ): void {
   const { ports } = requests;
   const old = ports.definition();
-  const refusal = refuseWatch(old, next, ports.olderNodes());
+  const refusal = refuseWatch(old, next);
   if (refusal !== undefined) {
     respond(refusal);
     return;

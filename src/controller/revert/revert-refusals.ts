@@ -13,15 +13,7 @@ const HINT =
   "apply that part separately with --wait; if it fails, check the state before you run: paceline config rollback VERSION";
 
 /** Refuses `--revert-on-failure` where the previous text might not restore the previous state. */
-export function refuseWatch(
-  old: Definition,
-  next: Definition,
-  olderNodes: readonly string[],
-): ControlFailure | undefined {
-  if (olderNodes.length > 0) {
-    const message = `--revert-on-failure needs release 0.4 on every node, which is not known of ${olderNodes.join(", ")}: nothing was changed`;
-    return fail("UNSUPPORTED", message, "upgrade and start paceline there, or use --wait instead");
-  }
+export function refuseWatch(old: Definition, next: Definition): ControlFailure | undefined {
   const membership = (["nodes", "messaging", "quorum"] as const)
     .filter((section) => differs(old[section], next[section]))
     .map((section) => `membership (${section})`);

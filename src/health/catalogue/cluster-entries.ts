@@ -83,6 +83,7 @@ export const CLUSTER_ENTRIES = {
   STATE_CONFLICT: entry<{
     node: string;
     others: readonly string[];
+    /** Without it, release 0.4 shows another remedy. */
     canChoose?: boolean;
   }>({
     severity: "error",
@@ -90,10 +91,8 @@ export const CLUSTER_ENTRIES = {
     meaning: "The stored states of the nodes contradict each other.",
     message: ({ node, others }) =>
       `the stored state of ${others.join(", ")} contradicts that of ${node}: they cannot replicate changes, and only a majority starts or moves resources`,
-    remedy: ({ canChoose }) =>
-      canChoose
-        ? "compare `paceline config show` and `paceline status` on both sides, then name the node whose state is kept; the other state is saved: paceline node choose-state NODE"
-        : "compare `paceline config show` on both sides; on the nodes whose state is to be discarded: systemctl stop paceline; mv /var/lib/paceline /var/lib/paceline.discarded; systemctl start paceline",
+    remedy: () =>
+      "compare `paceline config show` and `paceline status` on both sides, then name the node whose state is kept; the other state is saved: paceline node choose-state NODE",
     example: { node: "node1", others: ["node2"], canChoose: true },
   }),
   STATE_NOT_ACCEPTED: entry<{ nodes: readonly string[] }>({

@@ -24,7 +24,7 @@ export interface RecoveryReport extends StateSummary {
   /** The survivor whose state is kept. */
   readonly stateOf: string;
   readonly off: readonly string[];
-  /** Those of `off` that are not known to run 0.4, and may be unable to yield. */
+  /** Those of `off` that were last heard with a release before 0.4. */
   readonly olderNodes: readonly string[];
   readonly dryRun: boolean;
 }

@@ -103,7 +103,7 @@ export interface QuorumReport {
   readonly waitsFor?: QuorumWait;
   /** Without quorum: absent nodes may have changes that this side lacks. */
   readonly mayBeOutdated?: true;
-  /** With `mayBeOutdated`: the nodes that are not known to run 0.4, and could not yield to a takeover. */
+  /** With `mayBeOutdated`: the nodes that were last heard with a release before 0.4. */
   readonly olderNodes?: readonly string[];
   /** Other nodes have quorum, and do not admit this one because it lacks contact with some of them. */
   readonly isWaiting?: true;

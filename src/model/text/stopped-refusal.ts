@@ -12,15 +12,10 @@ const PREPARATIONS: Readonly<Record<StoppedPath, (next: Definition) => string>> 
     `copy the key file to ${messaging.keyFile}, with mode 0600`,
 };
 
-/** Refuses to change these settings in a running cluster, and lists the steps. The `older` nodes cannot take them. */
-export function stoppedRefusal(
-  paths: readonly StoppedPath[],
-  next: Definition,
-  older: readonly string[],
-): ControlFailure {
+/** Refuses to change these settings in a running cluster, and lists the steps. */
+export function stoppedRefusal(paths: readonly StoppedPath[], next: Definition): ControlFailure {
   const pairs = paths.map((path) => readableShellWord(`${path}=${stoppedValue(next, path)}`));
   const steps = [
-    ...(older.length > 0 ? [`on ${older.join(", ")}: upgrade paceline`] : []),
     ...paths.map((path) => `on every node: ${PREPARATIONS[path](next)}`),
     "on one node: paceline cluster stop --all",
     "on every node, one after another: systemctl stop paceline",
