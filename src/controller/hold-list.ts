@@ -13,7 +13,6 @@ import { staleCopiesWait } from "./fencing/returned-nodes.ts";
 import { type HoldRules, holdActions, waitFor } from "./holds/hold-rules.ts";
 import { shutdownsWait } from "./leadership/wind-down.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { maySoonBeQuorate } from "./peers/lost-quorum.ts";
 import { nodesStillReleasing } from "./peers/release-time.ts";
 import { reunionWait } from "./peers/short-reunions.ts";
 import { earlierStopsWait } from "./planning/early-returns.ts";
@@ -41,10 +40,6 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
     TIE_BREAKER: ({ node, peers }) =>
       peers.arbitration.isDeciding() ? { nodes: node.view?.quorum.missing ?? [] } : undefined,
     LOST_AGAIN: ({ node, peers }) => reunionWait(node, peers.reunions),
-    QUORUM_MAY_RETURN: ({ node, peers }) =>
-      node.graceMs === 0 && maySoonBeQuorate(node, peers.lostQuorum)
-        ? { nodes: [], until: peers.lostQuorum.waitsUntil(node.definition) }
-        : undefined,
     RETURNING: ({ node, fencing }) => waitFor(returningMembers(node, fencing)),
     ADMISSION: ({ admission }) => waitFor(admission.waiting.unrecorded()),
     STANDING_ORDERS: ({ node, standing, planning }) => standing.wait(node, planning.coordinator),

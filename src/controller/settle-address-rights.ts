@@ -63,12 +63,10 @@ function releaseAddresses(parts: NodeParts): void {
 }
 
 /** Whether an acting coordinator may stop resources now. Peers that said goodbye take nothing over. */
-function appliesQuorumPolicy({ node, peers, grace, planning, holds }: NodeParts): boolean {
+function appliesQuorumPolicy({ peers, grace, planning, holds }: NodeParts): boolean {
   const { executor } = planning;
   if (!peers.listening.isOver || executor.coordinator === undefined || executor.servesDc)
     return false;
   if (grace.own.havePeersLeft) return false;
-  if (node.graceMs === 0 && node.now < (peers.lostQuorum.waitsUntil(node.definition) ?? 0))
-    return false;
   return !holds.suspendsPlanning;
 }

@@ -11,7 +11,6 @@ import { AdvertWriter } from "./advert-writer.ts";
 import { ServedShares } from "./claim-delay.ts";
 import { CutOff } from "./cut-off.ts";
 import { LinkTable } from "./link-table.ts";
-import { LostQuorum } from "./lost-quorum.ts";
 import { LastContacts } from "./node-contact.ts";
 import { Trust } from "./node-trust.ts";
 import { OwnReport } from "./own-report.ts";
@@ -49,7 +48,6 @@ export class Peers {
   readonly restarts = new Restarts();
   readonly takeovers: Takeovers;
   readonly reunions = new ShortReunions();
-  readonly lostQuorum = new LostQuorum();
   readonly cutOff = new CutOff();
   readonly ownReport = new OwnReport();
   readonly trust: Trust;
@@ -71,14 +69,13 @@ export class Peers {
     this.trust = new Trust(now);
   }
 
-  nextDeadline({ now, definition }: NodeFacts): Instant | undefined {
+  nextDeadline({ now }: NodeFacts): Instant | undefined {
     return earliest([
       this.membership.nextDeadline(),
       this.restarts.nextDeadline(),
       this.takeovers.nextDeadline(),
       this.reunions.nextDeadline(now),
       this.cutOff.until,
-      this.lostQuorum.nextDeadline(now, definition),
       this.arbitration.nextDeadline(),
       this.trust.nextDeadline(),
       this.listening.nextDeadline(),
