@@ -49,10 +49,8 @@ test("what moves only after a while is told, too", async () => {
   expect(out).toContain("if it failed here:\n  vip goes to node2 after 5 min\n");
 });
 
-test("a wrong name gets the right ones, and an old DC is named", async () => {
+test("a wrong name gets the right ones", async () => {
   define("{ command: exit 3 }");
   const { exit, err } = await run("check test ap");
   expect({ exit, isNamed: err.includes("did you mean app?") }).toEqual({ exit: 1, isNamed: true });
-  daemon.status = report({ nodes: [node("node1", { isDc: true, features: ["what-if"] })] });
-  expect((await run("check test app")).err).toContain("runs an earlier release");
 });

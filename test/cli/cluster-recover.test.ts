@@ -10,7 +10,7 @@ const REPORT: RecoveryReport = {
   survivors: ["node4", "node5"],
   stateOf: "node5",
   off: ["node1", "node2", "node3"],
-  olderNodes: ["node2"],
+  olderNodes: [],
   definition: { version: 7, author: "bob", at: NOW },
   overrides: ["stop:web"],
   records: ["db"],
@@ -32,7 +32,7 @@ test("the operator sees what may be missing, and confirms the nodes that were sh
   const { exit, err, questions } = await run("cluster recover", { typed: ["y"] });
   expect(exit).toBe(EXIT.ok);
   expect(questions).toEqual([expect.stringContaining("node1, node2, node3")]);
-  for (const text of ["definition: 7, by bob", "choose-data", "In isolation", "node2 may run"])
+  for (const text of ["definition: 7, by bob", "choose-data", "In isolation"])
     expect(err).toContain(text);
   expect(daemon.changes.at(-1)).toEqual({
     method: "recover-cluster",

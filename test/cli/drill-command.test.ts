@@ -95,7 +95,6 @@ describe("paceline drill", () => {
   test.each([
     ["a name is wrong", {}, "drill dbb", "there is no resource dbb"],
     ["it runs in several places", { resources: several }, "drill cs", "runs on several nodes"],
-    ["the DC is older", { nodes: [node("node1", { isDc: true })] }, "drill db", "earlier release"],
     [
       "nothing runs on a node",
       { nodes: [...NODES, node("node3")] },
@@ -184,12 +183,10 @@ describe("paceline drill --hard", () => {
     ]);
   });
 
-  test("is refused on the node that would be cut off, and by an older DC", async () => {
+  test("is refused on the node that would be cut off", async () => {
     daemon.status = report({ nodes: [node("node1", { isDc: true, ...ready })] });
     daemon.answers["what-if"] = { ok: true, result: { changes: [MOVED], phases: [] } };
     expect((await run("drill db --hard --yes")).err).toContain("cut off this command too");
-    planned(MOVED);
-    expect((await run("drill db --hard --yes")).err).toContain("earlier release");
     expect((await run("drill db --fence --yes")).exit).toBe(2);
   });
 });

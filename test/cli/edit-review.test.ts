@@ -22,7 +22,7 @@ const UPDATE = "resource update app fake=1";
 beforeEach(() => {
   const nodes = [
     node("node1", { features: FEATURES }),
-    node("node2", { features: ["log"] }),
+    node("node2", { state: "pending" }),
     node("node3", { state: "offline" }),
   ];
   daemon.status = report({ nodes });
@@ -36,10 +36,10 @@ beforeEach(() => {
   };
 });
 
-test("older and absent nodes are not asked, and are reported as unchecked", async () => {
+test("joining and absent nodes are not asked, and are reported as unchecked", async () => {
   expect((await run(UPDATE)).out).toContain(`checks on the nodes:
   app on node1: validate-all passed
-  app on node2: unchecked, because a daemon runs an earlier release
+  app on node2: unchecked, because the node did not answer
   app on node3: unchecked, because the node is offline
 `);
   expect(daemon.requests.filter(({ method }) => method === "check-resources")).toHaveLength(1);
@@ -51,7 +51,7 @@ test("a daemon of 0.4 ignores health checks, so they are unchecked there", async
   writeFileSync(join(directory, "new.yaml"), `${TEXT}checks: { up: { command: "true" } }\n`);
   daemon.answers["check-resources"] = { ok: true, result: [] };
   expect((await run(`config apply ${directory}/new.yaml`)).out).toContain(
-    "check up on node1, node2: unchecked, because a daemon runs an earlier release",
+    "check up on node1: unchecked, because a daemon runs an earlier release",
   );
 });
 
@@ -59,7 +59,7 @@ test("a node that does not answer does not prevent the change", async () => {
   daemon.answers["check-resources"] = { ok: false, code: "TIMED_OUT", message: "" };
   expect(JSON.parse((await run(`${UPDATE} --json`)).out)).toMatchObject({
     version: 8,
-    checks: ["no-answer", "older-release", "offline"].map((unchecked) => ({ unchecked })),
+    checks: ["no-answer", "no-answer", "offline"].map((unchecked) => ({ unchecked })),
   });
 });
 

@@ -44,12 +44,6 @@ describe("resource fail", () => {
       "cs runs on node1, node2",
     ],
     ["is unmanaged", [resource("db", { managed: false })], "fail db", "would not recover it"],
-    [
-      "runs where the daemon is older",
-      [resource("db", { nodes: ["node2"] })],
-      "fail db",
-      "the daemon on node2 runs an earlier release",
-    ],
   ])("nothing is done where it %s", async (_, resources, line, message) => {
     daemon.status = report({ nodes: NODES, resources });
     const { exit, err } = await run(`resource ${line}`);

@@ -5,7 +5,7 @@ import type { Attempt } from "../../src/io/transport/network-trial.ts";
 const NONE: Attempt = { isBack: false, isUnreadable: false };
 const HEARD = { node: "node2", offsetMs: 3, knows: true };
 const WELL: Attempt = { heard: HEARD, isBack: true, isUnreadable: false };
-const AROUND = { self: "node1", maxDatagram: 1400, keyFile: "/etc/paceline/key", mute: [] };
+const AROUND = { self: "node1", maxDatagram: 1400, keyFile: "/etc/paceline/key" };
 
 const heard = (more: Partial<typeof HEARD>): CheckedLink["trial"] => ({
   small: { ...WELL, heard: { ...HEARD, ...more } },
@@ -33,9 +33,7 @@ test.each<[string, CheckedLink["trial"], Partial<CheckedLink>, RegExp]>([
   expect(found[0]?.hint).toMatch(hint);
 });
 
-test("nothing is wrong, or the daemon there is too old to say", () => {
+test("nothing is wrong", () => {
   const checked = { node: "node2", link: 0, address: "10.0.0.2", port: 7700 };
   expect(findingsOf({ ...checked, trial: { small: WELL, group: WELL } }, AROUND)).toEqual([]);
-  const old = findingsOf({ ...checked, trial: { small: NONE } }, { ...AROUND, mute: ["node2"] });
-  expect(old).toMatchObject([{ code: "OLDER", severity: "info" }]);
 });

@@ -117,13 +117,6 @@ test.each([
   expect((await apply(`--wait ${timeout}`, [])).exit).toBe(exit);
 });
 
-test("--revert-on-failure commits nothing through a DC that ignores it", async () => {
-  expect((await apply("--revert-on-failure", [])).err).toContain("earlier release");
-  expect(daemon.requests.filter((each) => each.method === "config-apply" && !each.dryRun)).toEqual(
-    [],
-  );
-});
-
 test.each([
   ["kept", {}, 0, "version 2 is kept"],
   ["reverted", {}, 8, "version 3 restores version 1"],

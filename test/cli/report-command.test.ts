@@ -104,15 +104,18 @@ resources:
     const shown = { version: 4, author: "ann", at: NOW, text };
     daemon.answers["config-show"] = { ok: true, result: shown };
     const log = { text: "2026-11-21T01:00:00.000Z info  node: login with hunter2 failed\n" };
-    daemon.answers.log = { ok: true, result: log };
-    const features = ["log"] as const;
-    daemon.status = report({
-      nodes: [node("node1", { isDc: true, features }), node("node2", { features }), node("wit1")],
+    const silent = { ok: false, code: "TIMED_OUT", message: "wit1 did not answer" } as const;
+    Object.defineProperty(daemon.answers, "log", {
+      get: () =>
+        (daemon.requests.at(-1) as { node?: string }).node === "wit1"
+          ? silent
+          : { ok: true, result: log },
     });
+    daemon.status = report({ nodes: [node("node1", { isDc: true }), node("node2"), node("wit1")] });
     const file = join(dir, "cluster.tar.gz");
     const { exit, out, err } = await run(["report", "--bundle", file]);
     expect(exit).toBe(0);
-    expect(err).toMatch(/^missing: log of wit1: the daemon on wit1 runs an earlier release.*\n$/);
+    expect(err).toMatch(/^missing: log of wit1: wit1 did not answer.*\n$/);
     expect(out).toContain("to collect the missing logs, run the same command on wit1\n");
     expect(statSync(file).mode & 0o777).toBe(0o600);
     const names = execFileSync("tar", ["-tzf", file], { encoding: "utf8" }).trim().split("\n");
@@ -127,7 +130,7 @@ resources:
     const from = NOW - 3_600_000 - 600_000;
     const span = { method: "log", from, to: NOW - 3_598_500 + 600_000 };
     const asked = daemon.requests.filter(({ method }) => method === "log");
-    expect(asked).toEqual([span, { ...span, node: "node2" }]);
+    expect(asked).toEqual([span, { ...span, node: "node2" }, { ...span, node: "wit1" }]);
     const lines = unpacked(file, "paceline-node1/log.txt");
     expect(lines.match(/login with \*{6} failed/g)).toHaveLength(2);
     const again = await run(["report", "--bundle", file]);

@@ -37,19 +37,12 @@ test("status does not let it be forgotten, and it ends though its resource is go
   expect(daemon.changes).toMatchObject([{ action: "delete", name: "paceline-trace:old" }]);
 });
 
-test("nodes of an earlier release are named; where it can't work at all, nothing is changed", async () => {
-  daemon.status = report({ nodes: [NODES[0]!, node("node2")], traceDirectory });
-  expect((await run("resource trace db on")).out).toContain("not on node2: the daemon there runs");
-  daemon.requests = [];
-  daemon.status = report({ nodes: NODES });
-  expect((await run("resource trace db on")).err).toContain("the daemon on node1 runs an earlier");
-  daemon.status = report({ nodes: [node("node1")], traceDirectory });
-  expect((await run("resource trace db on")).err).toContain("the daemon on node1 runs an earlier");
+test("wrong arguments change nothing, and a trace can always be ended", async () => {
+  daemon.status = report({ nodes: NODES, traceDirectory });
   expect((await run("resource trace db")).exit).toBe(2);
   const wrong = await run("resource trace db on --operation montior");
   expect(wrong).toMatchObject({ exit: 2, err: expect.stringContaining("did you mean monitor?") });
   expect(daemon.changes).toEqual([]);
-  // Whoever coordinates: a trace can always be ended.
   expect((await run("resource trace db off")).exit).toBe(0);
   expect(daemon.changes).toMatchObject([{ action: "delete", name: "paceline-trace:db" }]);
 });

@@ -13,7 +13,6 @@ import { plain } from "../../views/format/paint.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { requireFeature } from "../common/report-names.ts";
 
 interface Trial {
   readonly check: string;
@@ -44,7 +43,6 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
     const { node } = report;
     const { text } = await client.request({ method: "config-show" });
     const check = checkNamed(loadDefinition(text, { inForce: true }).definition?.checks, name);
-    requireFeature(report, report.dc ?? node, "what-if-attribute");
     const started = performance.now();
     const { passed, reasons, complaint } = await probeWithReasons(check, true, {
       PACELINE_NODE: node,

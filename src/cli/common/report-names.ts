@@ -1,5 +1,4 @@
 import { didYouMean } from "../../core/suggestion.ts";
-import { type Feature, missingFeature } from "../../model/cluster/feature.ts";
 import { type SitedNode, sitesOf } from "../../model/definition/node-sites.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "./cli-error.ts";
@@ -59,10 +58,4 @@ export function resourceNames(report: StatusReport): string[] {
 export function activeNodes(rows: readonly ResourceReport[], role?: string): string[] {
   const counted = role === "Promoted" ? rows.filter((row) => row.role === role) : rows;
   return [...new Set(counted.flatMap((row) => row.nodes))].sort();
-}
-
-/** Throws if the node's daemon or the DC is too old for a feature. */
-export function requireFeature(report: StatusReport, node: string, feature: Feature): void {
-  const missing = missingFeature(report, node, feature);
-  if (missing !== undefined) throw new CliError("UNSUPPORTED", missing.message, missing.hint);
 }

@@ -34,8 +34,6 @@ import { type ApplyWaitOptions, beginApplyWait, type CommitReport } from "./appl
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
 import { type EditReview, reviewEdit, reviewRollback } from "./edit-review.ts";
 import { checkFailovers } from "./failover-checks.ts";
-import { explainOlderDc } from "./older-dc.ts";
-import { requireWatch } from "./watched-apply.ts";
 
 export interface ApplyOptions extends ApplyWaitOptions, YesOptions {
   readonly comment?: string;
@@ -181,9 +179,7 @@ export async function applySource(
   } as const;
   return await carryOut(context, options, { ...steps, review }, async (client, dryRun) => {
     await refuseIfReplaced(source);
-    return await client
-      .request({ ...request, ...dryRun }, { timeoutMs: 60_000 })
-      .catch((error: unknown) => explainOlderDc(client, error));
+    return await client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 });
   });
 }
 
@@ -264,7 +260,6 @@ async function carryOut(
 ): Promise<ExitCode> {
   const carry: Carry = async (...args) => ({ ...(await request(...args)), checks: review.checks });
   return await withClient(context, async (client) => {
-    if (options.revertOnFailure === true) requireWatch(await carry(client, { dryRun: true }));
     if (options.dryRun === true) {
       const report = await carry(client, { dryRun: true });
       showReport(context, report, "would change");

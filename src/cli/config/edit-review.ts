@@ -137,17 +137,14 @@ async function askNode(
     }));
   const { state = "offline", features } = report.nodes.find(({ name }) => name === node) ?? {};
   if (state === "offline" || state === "unclean") return leftOut("offline");
-  if (!features?.includes("check-resources")) {
-    const isKnown = state !== "pending" && report.dc !== null && report.isOwnView !== true;
-    return leftOut(isKnown ? "older-release" : "no-answer");
-  }
+  // A member lists its features once it accepts orders.
+  if (features === undefined) return leftOut("no-answer");
   try {
     const results = await client.request(request);
     const triesChecks = results.some(({ kind }) => kind !== undefined);
     return triesChecks ? results : [...results, ...leftOut("older-release", ofChecks)];
   } catch (error) {
     const { code } = shownError(error);
-    if (code === "UNKNOWN_METHOD") return leftOut("older-release");
     return leftOut(code === "NODE_OFFLINE" ? "offline" : "no-answer");
   }
 }

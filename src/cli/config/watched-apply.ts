@@ -3,7 +3,6 @@ import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { type ChangeWatch, isWatchOpen, watchWords } from "../../model/cluster/change-watch.ts";
-import type { ApplyReport } from "../../model/reports/control.ts";
 import { hasQuorum } from "../../model/reports/service-report.ts";
 import { servingInstances } from "../../model/reports/serving-instances.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
@@ -14,18 +13,6 @@ import { settle } from "../common/settle.ts";
 const POLL_MS: Millis = 250;
 const CONTINUES =
   "the DC still rolls the change back if it fails; for the outcome, see: paceline config history";
-
-/** An older DC ignores the flag, which its answer to a dry run reveals. */
-export function requireWatch({ watch, unchanged }: ApplyReport): void {
-  if (watch !== undefined || unchanged) return;
-  const message =
-    "the DC runs an earlier release, which cannot revert a change: nothing was changed";
-  throw new CliError(
-    "UNSUPPORTED",
-    message,
-    "upgrade paceline on every node, or use --wait instead",
-  );
-}
 
 export function watchAnnouncement({ resources, services, observeMs }: ChangeWatch): string {
   const names = [...resources.map(({ id }) => id), ...services];

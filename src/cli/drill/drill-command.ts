@@ -12,7 +12,6 @@ import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { overrideFor } from "../common/override-change.ts";
 import type { YesOptions } from "../common/program-options.ts";
 import { refuseLockOut } from "../common/replica-readiness.ts";
-import { requireFeature } from "../common/report-names.ts";
 import { settle } from "../common/settle.ts";
 import { cleanMoves } from "./clean-drill.ts";
 import { requireAnswers } from "./drill-leg.ts";
@@ -99,7 +98,6 @@ async function prepare(
       "--hard cuts off one node, not a site",
       `paceline simulate --site-fail ${drill.site}`,
     );
-  requireFeature(report, report.dc ?? "", hard ? "drill" : "what-if");
   if (!hard) {
     const override = overrideFor(context, drill.spec, {});
     const { changes } = await client.request({ method: "what-if", override });

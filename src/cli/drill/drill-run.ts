@@ -40,10 +40,7 @@ export async function runDrill(
   }
 }
 
-/**
- * Records a drill's outcome in the timeline. Failure is not fatal, because older daemons lack this
- * request.
- */
+/** Records a drill's outcome in the timeline. A failure to do so does not change that outcome. */
 export async function recordDrill(
   context: CliContext,
   name: string,

@@ -56,7 +56,7 @@ async function ask(
 }
 
 function consequences(context: CliContext, report: RecoveryReport): string[] {
-  const { survivors, stateOf, definition, overrides, records, olderNodes } = report;
+  const { survivors, stateOf, definition, overrides, records } = report;
   const off = report.off.join(", ");
   const version =
     definition === null
@@ -74,10 +74,5 @@ function consequences(context: CliContext, report: RecoveryReport): string[] {
           `warning: The records of ${records.join(", ")} may be outdated, and confirmed writes may be missing. Promotion needs: paceline resource choose-data RESOURCE NODE --accept-loss`,
         ]),
     `warning: Boot ${off} only with a connection to ${survivors.join(", ")}, and one at a time. In isolation, they cannot learn of the recovery, and may run the resources too.`,
-    ...(olderNodes.length === 0
-      ? []
-      : [
-          `warning: ${olderNodes.join(", ")} may run a release before 0.4, which cannot yield. Move /var/lib/paceline away there before the daemon starts.`,
-        ]),
   ];
 }

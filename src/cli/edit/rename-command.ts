@@ -4,12 +4,10 @@ import { resourceTraits } from "../../config/rename/resource-likeness.ts";
 import { engineOf, PART_SUFFIXES } from "../../config/resources/database-engines.ts";
 import { RESOURCE_ID } from "../../config/resources/resource-entry.ts";
 import { writtenResource } from "../../interop/pcs/interpreter/written-resources.ts";
-import { missingFeature } from "../../model/cluster/feature.ts";
 import type { Rename } from "../../model/definition/rename.ts";
-import { type CliContext, withClient } from "../common/cli-context.ts";
+import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { currentStatus } from "../common/override-change.ts";
 import type { ApplyOptions } from "../config/config-command.ts";
 import { editDefinition } from "./apply-draft.ts";
 import type { DefinitionDraft } from "./definition-draft.ts";
@@ -20,9 +18,6 @@ export async function renameCommand(
   [from = "", to = ""]: readonly string[],
   options: ApplyOptions,
 ): Promise<ExitCode> {
-  const status = await withClient(context, currentStatus);
-  const missing = missingFeature(status, status.dc ?? "", "rename");
-  if (missing !== undefined) throw new CliError("UNSUPPORTED", missing.message, missing.hint);
   return await editDefinition(context, options, `resource rename ${from} ${to}`, (draft) => {
     renameEntry(draft, from, to);
     return { mayRenameAddresses: true };

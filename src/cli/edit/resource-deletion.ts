@@ -11,10 +11,7 @@ import { verifyStopped } from "../common/resource-verdicts.ts";
 import { settle } from "../common/settle.ts";
 import type { ApplySteps } from "../config/config-command.ts";
 
-/**
- * Stops several running instances before they are removed, so that a failed stop deletes nothing. A DC before 0.4 would
- * also stop them in no order.
- */
+/** Stops several running instances before they are removed, so that a failed stop deletes nothing. */
 export function afterStopping(
   context: CliContext,
   ids: readonly string[],

@@ -20,8 +20,6 @@ export interface CheckSurroundings {
   readonly self: string;
   readonly maxDatagram: number;
   readonly keyFile: string;
-  /** Nodes whose daemons run and are too old to answer. */
-  readonly mute: readonly string[];
 }
 
 /** A problem and its remedy. */
@@ -43,7 +41,7 @@ export function findingsOf(checked: CheckedLink, around: CheckSurroundings): rea
   if (taken !== undefined) return [{ code: "TAKEN_FOR_OWN", ...taken }];
   const { heard, isBack, isUnreadable } = trial.small;
   if (heard === undefined) {
-    return [isUnreadable ? otherKey(checked, around) : silence(checked, around)];
+    return [isUnreadable ? otherKey(checked, around) : silence(checked)];
   }
   const found = [...strangeName(checked, around), ...clock(checked, around)];
   if (!isBack) return [...found, ...noWayBack(checked, around)];
@@ -58,17 +56,9 @@ function otherKey({ node }: CheckedLink, { self, keyFile }: CheckSurroundings): 
   };
 }
 
-function silence(checked: CheckedLink, { mute }: CheckSurroundings): Finding {
+function silence(checked: CheckedLink): Finding {
   const { node, address, port, trial, isThere } = checked;
   const pass = `on ${node}: ${openPortCommands(port)}`;
-  if (mute.includes(node)) {
-    return {
-      code: "OLDER",
-      severity: "info",
-      message: `${node} is a member of the cluster; its daemon is too old to answer this check`,
-      hint: "upgrade it to have it checked",
-    };
-  }
   switch (trial.small.error) {
     case "ECONNREFUSED":
       return {
@@ -139,8 +129,7 @@ function clock({ node, trial }: CheckedLink, { self }: CheckSurroundings): Findi
   ];
 }
 
-function noWayBack({ node, port }: CheckedLink, { self, mute }: CheckSurroundings): Finding[] {
-  if (mute.includes(self)) return [];
+function noWayBack({ node, port }: CheckedLink, { self }: CheckSurroundings): Finding[] {
   const message = `${self} is heard by ${node}, but packets from ${node} to UDP port ${port} of this host are dropped`;
   return [{ code: "PORT_HERE", message, hint: `here: ${openPortCommands(port)}` }];
 }

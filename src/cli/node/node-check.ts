@@ -201,7 +201,7 @@ function isSilent(result: Result | undefined): boolean {
 }
 
 async function tryOne(
-  { here: { definition, report, self }, config, keys }: TrialSide,
+  { here: { definition, self }, config, keys }: TrialSide,
   { node, link, address }: Pick<CheckedLink, "node" | "link" | "address">,
 ): Promise<Result> {
   const trial = await tryLink({ config, keys, peer: node, link });
@@ -213,13 +213,7 @@ async function tryOne(
     taken: taken && takenForOwnWords(taken),
   };
   const { keyFile, maxDatagram } = definition.messaging;
-  const mute = (report?.nodes ?? []).filter(isOlder).map(({ name }) => name);
-  return { ...checked, findings: findingsOf(checked, { self, maxDatagram, keyFile, mute }) };
-}
-
-/** Whether a member has announced its features and lacks the network check. */
-function isOlder({ incarnation, features }: StatusReport["nodes"][number]): boolean {
-  return incarnation !== null && features !== undefined && !features.includes("network-check");
+  return { ...checked, findings: findingsOf(checked, { self, maxDatagram, keyFile }) };
 }
 
 function isHarmless({ severity }: Finding): boolean {

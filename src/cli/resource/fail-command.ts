@@ -5,7 +5,7 @@ import { authorOf, type CliContext, printJson, withClient } from "../common/cli-
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { waitMs } from "../common/program-options.ts";
-import { knownNode, knownRows, requireFeature } from "../common/report-names.ts";
+import { knownNode, knownRows } from "../common/report-names.ts";
 import { verifyStarted } from "../common/resource-verdicts.ts";
 import { settle } from "../common/settle.ts";
 import type { PlaceOptions } from "./resource-command.ts";
@@ -76,7 +76,6 @@ function theInstance(
     const why = `${row.id} is unmanaged: the cluster would not recover it`;
     throw new CliError("UNMANAGED", why, `paceline explain ${row.id} shows why`);
   }
-  requireFeature(status, node, "fail");
   return { resource: row.id, node };
 }
 

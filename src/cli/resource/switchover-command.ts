@@ -8,7 +8,7 @@ import { type OverrideSpec, overrideFor } from "../common/override-change.ts";
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { WaitOptions } from "../common/program-options.ts";
 import { isInService, isPromotableOn, refuseLockOut, rowsOn } from "../common/replica-readiness.ts";
-import { activeNodes, knownNode, requireFeature, rowsOf } from "../common/report-names.ts";
+import { activeNodes, knownNode, rowsOf } from "../common/report-names.ts";
 import { verifyOnNode } from "../common/resource-verdicts.ts";
 import { withOverrides } from "../common/temporary-overrides.ts";
 import { lostBy } from "../drill/drill-target.ts";
@@ -75,7 +75,6 @@ export async function chooseSuccessor(
 ): Promise<string> {
   const rows = rowsOf(report, clone);
   refuseLockOut(rows, "demotion");
-  requireFeature(report, report.dc ?? "", "what-if");
   if (report.overrides.some(({ kind, target }) => kind === "migrate" && target === clone)) {
     const message = `a migrate override holds ${clone} in place: nothing was done`;
     throw new CliError("OVERRIDDEN", message, `paceline resource clear ${clone}`);

@@ -12,7 +12,7 @@ import {
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plain } from "../../views/format/paint.ts";
 import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
-import { CliError, usageError } from "../common/cli-error.ts";
+import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { currentStatus } from "../common/override-change.ts";
 import type { OverrideOptions } from "../common/program-options.ts";
@@ -49,7 +49,7 @@ export async function traceResource(
   return await withClient(context, async (client) => {
     const status = await currentStatus(client);
     const names = namesOf(status, target);
-    const directory = state === "on" ? directoryOf(status) : status.traceDirectory;
+    const directory = status.traceDirectory;
     const folders =
       directory === undefined ? [] : names.map((name) => join(directory, traceFolder(name)));
     const traces = state === "on" ? names.map((name) => traceOf(context, name, options)) : [];
@@ -69,10 +69,6 @@ export async function traceResource(
       return EXIT.ok;
     }
     context.out(`each run writes a file on the node where it runs: ${place}\n`);
-    const older = status.nodes.filter((each) => isOlder(each)).map(({ name }) => name);
-    if (older.length > 0) {
-      context.out(`not on ${older.join(", ")}: the daemon there runs an earlier release\n`);
-    }
     const removal = `paceline resource trace ${target} off`;
     context.out(`${context.paint("cyan", `→ to undo it: ${removal}`)}\n`);
     return EXIT.ok;
@@ -88,25 +84,6 @@ function namesOf(status: StatusReport, target: string): string[] {
   if (names.length > 0) return names;
   if (status.traces?.some(({ resource }) => resource === target)) return [target];
   throw unknownResource(status, target);
-}
-
-/**
- * Both the local daemon and the DC must support traces, or status would not list the active trace.
- */
-function directoryOf({ node, dc, nodes, traceDirectory }: StatusReport): string {
-  const coordinator = nodes.find(({ name }) => name === dc);
-  const isKnown = coordinator === undefined || !isOlder(coordinator);
-  if (traceDirectory !== undefined && isKnown) return traceDirectory;
-  const who = traceDirectory === undefined ? node : dc;
-  throw new CliError(
-    "UNSUPPORTED",
-    `the daemon on ${who} runs an earlier release, which cannot trace agents`,
-    "upgrade paceline there, and restart its daemon: systemctl restart paceline",
-  );
-}
-
-function isOlder({ incarnation, features, role }: StatusReport["nodes"][number]): boolean {
-  return incarnation !== null && role === "full" && features?.includes("trace") !== true;
 }
 
 function traceOf(

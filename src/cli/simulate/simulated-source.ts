@@ -10,7 +10,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { readDefinition } from "../common/definition-source.ts";
-import { knownSite, requireFeature } from "../common/report-names.ts";
+import { knownSite } from "../common/report-names.ts";
 import { knownNames } from "./known-names.ts";
 import { simulateCib } from "./simulate-cib.ts";
 import { LOCAL, readTime } from "./simulate-input.ts";
@@ -68,7 +68,6 @@ async function simulateLive(
   }
   return await withClient(context, async (client) => {
     const status = await client.request({ method: "status" });
-    requireFeature(status, status.dc ?? "", "simulate");
     const sites = knownSites(status.nodes, siteFail);
     return await client.request({ method: "simulate", lost: [...new Set(nodeFail)], ...sites });
   });

@@ -2,7 +2,6 @@ import type { Millis, WallTime } from "../../core/units.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { parseLog } from "../../io/log/log-lines.ts";
 import { readLog } from "../../io/log/recent-log.ts";
-import { missingFeature } from "../../model/cluster/feature.ts";
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { incidentsOf } from "../../monitoring/incidents.ts";
@@ -59,21 +58,13 @@ export async function clusterLog(
   span: LogSpan,
 ): Promise<ClusterLog> {
   const self = status?.node;
-  const stateOf = new Map((status?.nodes ?? []).map(({ name, state }) => [name, state]));
-  const others = [...stateOf.keys()].filter((name) => name !== self);
+  const others = (status?.nodes ?? []).map(({ name }) => name).filter((name) => name !== self);
   const answer = await client.request({ method: "log", ...span }).catch(() => undefined);
-  // An older daemon does not support this request.
+  // The files still have the log if the daemon does not answer.
   const own = answer?.text ?? (await ownLog(context, span)).text;
   const texts = new Map([[self ?? "this node", own]]);
   const problems = new Map<string, string>();
   const ask = async (node: string): Promise<void> => {
-    // The features of an absent node are unknown.
-    const isAway = ["offline", "unclean"].includes(stateOf.get(node) ?? "");
-    const missing = status && !isAway ? missingFeature(status, node, "log") : undefined;
-    if (missing !== undefined) {
-      problems.set(node, missing.message);
-      return;
-    }
     try {
       const options = { timeoutMs: PATIENCE_MS };
       texts.set(node, (await client.request({ method: "log", node, ...span }, options)).text);

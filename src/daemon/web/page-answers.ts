@@ -1,6 +1,5 @@
 import type { ServerResponse } from "node:http";
 import { send } from "../../io/http/monitoring-server.ts";
-import { missingFeature } from "../../model/cluster/feature.ts";
 import type {
   ControlFailure,
   ControlReply,
@@ -8,7 +7,6 @@ import type {
   WhatIfReport,
   WhatIfRequest,
 } from "../../model/reports/control.ts";
-import type { StatusReport } from "../../model/reports/status-report.ts";
 import { changeCells } from "../../views/explain/changes-view.ts";
 import { whatIfLines } from "../../views/explain/what-if-view.ts";
 import type { PageQueries } from "./page-queries.ts";
@@ -37,18 +35,12 @@ export function refused({ message, hint }: Pick<ControlFailure, "message" | "hin
   return { status: 409, body: { problem: message, ...(hint !== undefined && { hint }) } };
 }
 
-/**
- * Describes the effect of a change as the CLI does. A DC of release 0.1 would never answer, so its features are
- * checked first.
- */
+/** Describes the effect of a change as the CLI does. */
 export async function previewChange(
   questions: PageQueries,
   ask: AskDaemon,
-  status: StatusReport | undefined,
   what: Omit<WhatIfRequest, "method">,
 ): Promise<PageAnswer> {
-  const missing = status && missingFeature(status, status.dc ?? "", "what-if");
-  if (missing !== undefined) return refused(missing);
   const reply = await questions.ask(() => ask({ method: "what-if", ...what }));
   if (reply === undefined) return TOO_MANY;
   if (!reply.ok) return refused(reply);

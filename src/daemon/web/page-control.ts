@@ -113,7 +113,7 @@ export class PageControl {
       const unready = findUnreadyMove(report, (outlook.result as WhatIfReport).changes);
       if (unready !== undefined) return refused(unready);
     }
-    if (wish.isPreview) return await previewChange(questions, ask, report, change);
+    if (wish.isPreview) return await previewChange(questions, ask, change);
     return await this.#act(wish, change, author);
   }
 

@@ -121,9 +121,8 @@ export class StatusPage {
 
   async #whatIf(url: string, response: ServerResponse): Promise<void> {
     const lost = parameterOf(url, "node");
-    const { questions, ask, look } = this.#options;
-    const { report } = await look();
-    sendAnswer(response, await previewChange(questions, ask, report, { lost }));
+    const { questions, ask } = this.#options;
+    sendAnswer(response, await previewChange(questions, ask, { lost }));
   }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The capabilities added since the first release. Each node reports its own to the DC, because an
- * older daemon does not understand the corresponding requests.
+ * The capabilities added since the first release. Each node reports its own to the DC. Release 0.4 has all of them,
+ * and refuses the corresponding requests and settings while a member lacks one.
  *
  * - `fail`: mark a resource as failed.
  * - `trace`: trace agents.
@@ -69,30 +69,3 @@ export const FEATURES = [
   "mysql",
   "sites",
 ] as const;
-
-/** The part of a status report that lists features. */
-interface FeatureReport {
-  readonly dc: string | null;
-  readonly nodes: readonly { readonly name: string; readonly features?: readonly Feature[] }[];
-}
-
-/**
- * Returns an error with a hint if a node lacks a feature. The DC must be recent too, since an older
- * one cannot route the request.
- */
-export function missingFeature(
-  { nodes, dc }: FeatureReport,
-  node: string,
-  feature: Feature,
-): { readonly message: string; readonly hint: string } | undefined {
-  // Without a DC, the features of the nodes are unknown.
-  if (dc === null) return undefined;
-  const { features } = nodes.find((each) => each.name === node) ?? {};
-  if (features?.includes(feature)) return undefined;
-  const dcNode = nodes.find(({ name }) => name === dc);
-  const who = dcNode?.features === undefined ? dc : node;
-  return {
-    message: `the daemon on ${who} runs an earlier release, which cannot do that`,
-    hint: "upgrade paceline there, and restart its daemon: systemctl restart paceline",
-  };
-}
