@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { GIT_HISTORY, RELEASE_0_3, setup } from "../support/released-build.ts";
+import { GIT_HISTORY, RELEASE_0_3, RELEASE_0_4, setup } from "../support/released-build.ts";
 import { BULK, preallocateWal, reports } from "./postgresql-changes.ts";
 import { forkOffline } from "./postgresql-forks.ts";
 import {
@@ -19,11 +19,10 @@ import {
 
 const SWITCH = "select pg_switch_wal()";
 
-async function startRelease() {
+async function startRelease(release = RELEASE_0_4) {
   const db = new PostgresqlLab();
-  for (const node of db.nodes) node.start(RELEASE_0_3.daemon);
+  for (const node of db.nodes) node.start(release.daemon);
   const upgrade = async (node: LabNode) => {
-    expect(driverPid(node)).toBeUndefined();
     await node.restart();
     await formed(db.nodes);
     await db.until("the driver runs", async () => driverPid(node));
@@ -39,15 +38,25 @@ async function untilStreamed(db: PostgresqlLab, stray: LabNode): Promise<void> {
   );
 }
 
+/** Upgrades the copy to this release. Its peers must run 0.4 before that. */
+async function upgradeStray(db: PostgresqlLab, stray: LabNode): Promise<void> {
+  for (const node of db.others(stray)) {
+    await node.endForRestart();
+    node.start(RELEASE_0_4.daemon);
+    await db.until("its driver runs", async () => driverPid(node));
+  }
+  await stray.restart();
+}
+
 describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, GIT_HISTORY))(
-  "an upgrade of PostgreSQL's agent from 0.3",
+  "an upgrade of PostgreSQL's agent",
   { timeout: TEST_MS },
   () => {
     beforeAll(setup, TEST_MS);
 
     test("restarts no server, and neither does the way back", async () => {
       const { db, upgrade, primary: founder } = await startRelease();
-      // The replicas were copied on an earlier timeline, so the upgrade compares them.
+      // The replicas were copied on an earlier timeline.
       await succeed(founder.paceline("resource", "switchover", "db", "--wait"));
       const primary = await db.verify("switched");
       for (const node of db.nodes) await preallocateWal(node);
@@ -56,7 +65,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, GIT_HISTORY))(
       for (const node of [first, primary, last])
         expect((await upgrade(node)).name).toBe(primary.name);
       await primary.endForRestart();
-      primary.start(RELEASE_0_3.daemon);
+      primary.start(RELEASE_0_4.daemon);
       await formed(db.nodes);
       expect((await db.verify("downgraded")).name).toBe(primary.name);
       expect(db.nodes.map(serverPid)).toEqual(pids);
@@ -82,10 +91,10 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, GIT_HISTORY))(
     });
 
     test("holds a copy apart that 0.3 attached although it is ahead of the primary", async () => {
-      const { db, primary } = await startRelease();
+      const { db, primary } = await startRelease(RELEASE_0_3);
       const { stray, pair } = await forkOffline(db, primary, [BULK]);
       await untilStreamed(db, stray);
-      await stray.restart();
+      await upgradeStray(db, stray);
       await reports(db, stray, "this copy was promoted by hand");
       await db.verify("third", pair);
     });
@@ -96,7 +105,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, GIT_HISTORY))(
     ])(
       "takes no vote from such a copy after the primary has passed it, because of %s",
       async (_, statements) => {
-        const { db, primary } = await startRelease();
+        const { db, primary } = await startRelease(RELEASE_0_3);
         const { stray, pair, successor } = await forkOffline(db, primary, statements);
         for (const each of [...statements, BULK]) await sql(successor, each);
         await untilStreamed(db, stray);
@@ -105,7 +114,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, GIT_HISTORY))(
             serverLog(stray).split("on timeline 3").at(-1)!,
           ),
         );
-        await stray.restart();
+        await upgradeStray(db, stray);
         await formed(db.nodes);
         for (const { name } of pair)
           await succeed(stray.paceline("resource", "ban", "db", name, "--role", "Promoted"));

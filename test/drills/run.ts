@@ -29,7 +29,7 @@ In kinds named edits-*, a round is a random edit of the definition.
 --events N   instead, at least so many of the operator's events, half of them on two nodes;
              or of the DBA's, with the --kind of a database
 --jobs N     so many clusters at a time (1)
---released   all nodes of safety-*, operator-* and edits-* run release 0.3, and those of lasting-* 0.4
+--released   all nodes of safety-*, operator-*, edits-* and lasting-* run release 0.4
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
 --kind NAME  only clusters of that kind, or of a family: safety, lasting, operator, edits, sites, or a database

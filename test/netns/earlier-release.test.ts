@@ -1,15 +1,19 @@
-import { writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { run, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { lacks, NAMESPACES } from "../support/prerequisites.ts";
+import { formed } from "../support/formed-cluster.ts";
+import { finishedFenceHistory, IpmiLab } from "../support/ipmi-lab.ts";
+import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
   EARLIER_RELEASES,
   GIT_HISTORY,
-  RELEASE_0_1,
   RELEASE_0_3,
+  RELEASE_0_4,
+  type ReleasedBuild,
 } from "../support/released-build.ts";
 
 const DEFINITION = `cluster: mixed
@@ -23,6 +27,9 @@ resources:
 
 /** Six times three daemons start, maybe beside much else. */
 const PATIENCE_MS = 180_000;
+
+/** Longer than the detection and the grace period, after which a lost node would be fenced. */
+const LOST_AFTER_MS = 8_000;
 
 /** What an operator of the earlier release has left in the cluster. */
 interface Memory {
@@ -74,22 +81,32 @@ describe.skipIf(lacks(NAMESPACES, GIT_HISTORY)).each(EARLIER_RELEASES)(
       };
     }
 
-    if (earlier === RELEASE_0_1)
-      test("is not asked what would come of a change: it would never answer", async () => {
-        const { code, stderr } = await lab.node("node1").paceline("drill", "app", "--yes");
-        expect(code).toBe(1);
-        expect(stderr).toMatch(
-          /the daemon on node\d runs an earlier release[\s\S]*upgrade paceline/,
-        );
-      }, 60_000);
-
-    test("is upgraded node by node, keeps all it knows, and takes an old node back", async () => {
-      const [one, , three] = lab.nodes as [LabNode, LabNode, LabNode];
+    async function withBan(): Promise<Memory> {
+      const one = lab.node("node1");
       const banned = await formerly(one, "resource", "ban", "app", "node3", "--reason", "new disk");
       expect(banned).toMatchObject({ code: 0 });
       await settled();
       const before = await memory(one);
       expect(before.override).toContain("new disk");
+      return before;
+    }
+
+    if (earlier !== RELEASE_0_4) {
+      test("is upgraded while all daemons are stopped, and keeps all it knows", async () => {
+        const { history, override } = await withBan();
+        for (const node of lab.nodes) await node.stop();
+        for (const node of lab.nodes) node.start();
+        await formed(lab.nodes);
+        await settled();
+        for (const node of lab.nodes)
+          expect(await memory(node)).toMatchObject({ history, override });
+      }, 900_000);
+      return;
+    }
+
+    test("is upgraded node by node, keeps all it knows, and takes an old node back", async () => {
+      const [one, , three] = lab.nodes as [LabNode, LabNode, LabNode];
+      const before = await withBan();
       const formerStatus = await formerly(one, "status", "--json");
 
       for (const node of lab.nodes) {
@@ -120,35 +137,132 @@ describe.skipIf(lacks(NAMESPACES, GIT_HISTORY)).each(EARLIER_RELEASES)(
       expect((await one.report())?.overrides).toEqual([]);
     }, 900_000);
 
-    if (earlier === RELEASE_0_3)
-      test("takes edits beside the old node, except those that it would misunderstand", async () => {
-        const one = lab.node("node1");
-        const updated = await one.paceline(
-          "resource",
-          "update",
-          "app",
-          "fake=1",
-          "--json",
-          "--wait",
-        );
-        expect(JSON.parse(updated.stdout).checks).toContainEqual(
-          expect.objectContaining({ node: "node3", unchecked: "older-release" }),
-        );
-        const file = join(lab.directory, "edited.yaml");
-        const { text } = (await one.ask({ method: "config-show" }))!;
-        writeFileSync(file, text.replace("fake:", "other:"));
-        expect(await one.paceline("resource", "stop", "app")).toMatchObject({ code: 0 });
-        const { history } = await memory(one);
-        for (const command of [
-          ["resource", "rename", "app", "web"],
-          ["config", "apply", file, "--revert-on-failure"],
-        ]) {
-          expect((await one.paceline(...command)).stderr).toMatch(/upgrade .*paceline/);
-        }
-        expect((await memory(one)).history).toEqual(history);
-      }, 120_000);
+    test("takes a rename and a watched edit beside the old node", async () => {
+      const one = lab.node("node1");
+      const file = join(lab.directory, "edited.yaml");
+      const { text } = (await one.ask({ method: "config-show" }))!;
+      writeFileSync(file, text.replace("agent: dummy,", "agent: dummy, params: { fake: 1 },"));
+      for (const command of [
+        ["config", "apply", file, "--revert-on-failure"],
+        ["resource", "stop", "app", "--wait"],
+        ["resource", "rename", "app", "web", "--wait"],
+      ]) {
+        expect(await one.paceline(...command)).toMatchObject({ code: 0 });
+      }
+      expect((await lab.node("node3").report())?.overrides).toMatchObject([{ target: "web" }]);
+    }, 180_000);
   },
 );
+
+describe.skipIf(lacks(NAMESPACES, IPMI, GIT_HISTORY))("with fencing", { timeout: 400_000 }, () => {
+  async function started({ daemon }: ReleasedBuild): Promise<IpmiLab> {
+    const site = new IpmiLab({ nodes: 3 });
+    onTestFinished(() => site.close());
+    for (const sim of site.sims) sim.start();
+    for (const node of site.nodes) node.start(daemon);
+    await formed(site.nodes);
+    return site;
+  }
+
+  async function restartWith(site: IpmiLab, node: LabNode, daemon?: string): Promise<void> {
+    await node.endForRestart();
+    node.start(daemon);
+    await formed(site.nodes);
+  }
+
+  const dcOf = async (site: IpmiLab): Promise<LabNode> =>
+    site.lab.node(
+      await until("there is a DC", async () => (await site.nodes[0]!.report())?.dc ?? undefined),
+    );
+
+  async function moveTo(site: IpmiLab, node: LabNode): Promise<void> {
+    for (const other of site.nodes.filter((each) => each !== node)) {
+      const banned = await node.paceline("resource", "ban", "vip", other.name, "--wait");
+      expect(banned).toMatchObject({ code: 0 });
+    }
+    expect(await node.paceline("resource", "clear", "vip", "--wait")).toMatchObject({ code: 0 });
+    expect(await site.holders()).toEqual([node]);
+  }
+
+  test.each(["0.4", "this release"])(
+    "a rolling upgrade from 0.4 survives the isolation of the holder, under a DC of %s",
+    async (dcRelease) => {
+      const site = await started(RELEASE_0_4);
+      const last = await dcOf(site);
+      const upgraded = site.nodes.filter((node) => node !== last);
+      for (const node of upgraded) await restartWith(site, node);
+      // A restart of the DC hands its role to another node.
+      if (dcRelease !== "0.4") await restartWith(site, last, RELEASE_0_4.daemon);
+      const victim = dcRelease === "0.4" ? upgraded[0]! : last;
+      const others = site.nodes.filter((node) => node !== victim);
+      await moveTo(site, victim);
+      expect((await dcOf(site)) === last).toBe(dcRelease === "0.4");
+      expect(site.journal()).toEqual([]);
+
+      site.lab.setCable(victim, false, 0);
+      const successor = await until(
+        "another node has the address",
+        async () => (await site.holders()).find((node) => node !== victim),
+        60_000,
+      );
+      expect(site.simOf(victim).orders[0]).toBe("0");
+      expect(await finishedFenceHistory(successor)).toMatch(
+        new RegExp(`reboot +${victim.name} +succeeded`),
+      );
+      site.lab.setCable(victim, true, 0);
+      victim.start(victim === last ? RELEASE_0_4.daemon : undefined);
+      await formed(site.nodes);
+
+      const holders = await site.holders();
+      await restartWith(site, last);
+      expect(holders).toHaveLength(1);
+      expect(await site.holders()).toEqual(holders);
+      expect(site.simOf(victim).orders).toEqual(["0", "1"]);
+      expect(others.flatMap((node) => site.simOf(node).orders)).toEqual([]);
+    },
+  );
+
+  test("a daemon that skips 0.4 exits, and the cluster of 0.3 continues", async () => {
+    const site = await started(RELEASE_0_3);
+    await until("one has the address", async () => (await site.holders()).length === 1);
+    const [holder, idle] = await site.ownerAndOther();
+    const expectExit = async (node: LabNode): Promise<void> => {
+      node.start();
+      await node.ended();
+      expect(node.exitCode).toBe(100);
+      expect(node.logTail(20)).toMatch(
+        new RegExp(`node\\d runs a release before 0\\.4.*install 0\\.4 on ${node.name}`),
+      );
+    };
+
+    // A node that has left is not fenced, and its state still suits 0.4.
+    await idle.stop();
+    await expectExit(idle);
+    await sleep(LOST_AFTER_MS);
+    idle.start(RELEASE_0_4.daemon);
+    await formed(site.nodes);
+    expect(site.journal()).toEqual([]);
+    expect(await site.holders()).toEqual([holder]);
+
+    // A node whose resources were left running is lost, as after a crash.
+    await holder.endForRestart();
+    await expectExit(holder);
+    const report = join(holder.runDir, "guardian.report");
+    await until(
+      "the guardian removes the address",
+      async () =>
+        existsSync(report) &&
+        readFileSync(report, "utf8").includes(`addresses-removed ${site.vip}`),
+    );
+    await until(
+      "another node has the address",
+      async () => (await site.holders()).some((node) => node !== holder),
+      60_000,
+    );
+    expect(site.simOf(holder).orders[0]).toBe("0");
+    expect(site.orders().filter((orders) => orders.length > 0)).toHaveLength(1);
+  });
+});
 
 /** All paths of a value with their types; the members of a list count as one. */
 function shapeOf(value: unknown, path = ""): string[] {

@@ -3,7 +3,7 @@ import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
-import { GIT_HISTORY, RELEASE_0_2 } from "../support/released-build.ts";
+import { GIT_HISTORY, RELEASE_0_4 } from "../support/released-build.ts";
 
 const NAMES = Array.from({ length: 12 }, (_, index) => `node${index + 1}`);
 const DEFINITION = `cluster: twelve
@@ -25,13 +25,13 @@ async function agree(nodes: readonly LabNode[], holder: string): Promise<void> {
 }
 
 test.skipIf(lacks(NAMESPACES, GIT_HISTORY))(
-  "twelve nodes of 0.2 and this release fail over both ways, and get a grace period with the last upgrade",
+  "twelve nodes of 0.4 and this release fail over both ways, and keep their grace period",
   async () => {
     const lab = new Lab({ nodes: NAMES, definition: DEFINITION });
     onTestFinished(() => lab.close());
     const earlier = lab.nodes.filter(({ index }) => index % 2 === 0);
     for (const node of lab.nodes)
-      node.start(earlier.includes(node) ? RELEASE_0_2.daemon : undefined);
+      node.start(earlier.includes(node) ? RELEASE_0_4.daemon : undefined);
     await agree(lab.nodes, "node1");
     await lab.node("node1").crash();
     await agree(lab.nodes.slice(1), "node2");
@@ -39,15 +39,14 @@ test.skipIf(lacks(NAMESPACES, GIT_HISTORY))(
     await agree(lab.nodes.slice(2), "node3");
 
     lab.node("node1").start();
-    lab.node("node2").start(RELEASE_0_2.daemon);
+    lab.node("node2").start(RELEASE_0_4.daemon);
     for (const node of earlier.slice(1)) {
       await agree(lab.nodes, "node1");
       await node.restart();
     }
     await agree(lab.nodes, "node1");
     const status = async () => JSON.stringify(await lab.node("node1").report());
-    const dc = (await lab.node("node1").report())?.dc;
-    if (dc !== "node2") await expect.poll(status).toContain("GRACE_NOT_IN_FORCE");
+    await expect.poll(status).not.toContain("GRACE_NOT_IN_FORCE");
     await lab.node("node2").restart();
     await agree(lab.nodes, "node1");
     await expect.poll(status).not.toContain("GRACE_NOT_IN_FORCE");

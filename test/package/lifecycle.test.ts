@@ -1,35 +1,18 @@
-import { execFileSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, readdirSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ROOT } from "../../src/tools/build/checkout.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import { type Machine, MachineRoom, VIP } from "../acceptance/machines.ts";
 import { builtPackage } from "../support/built-package.ts";
 import { debianRoot } from "../support/debian-root.ts";
 import { CONTAINERS, lacks } from "../support/prerequisites.ts";
-import { GIT_HISTORY, RELEASE_0_2 } from "../support/released-build.ts";
+import { GIT_HISTORY, RELEASE_0_4 } from "../support/released-build.ts";
 
-/** Three bare Debian 12 machines, without Node.js, that begin with release 0.2. */
+/** Three bare Debian 12 machines, without Node.js, that begin with release 0.4. */
 const scratch = scratchDirectory("paceline-lifecycle");
 let room: MachineRoom;
 let containers: readonly Machine[] = [];
-
-/** Builds the .deb of release 0.2, and returns its path. */
-function buildEarlier(): string {
-  const checkout = join(scratch.path, "earlier");
-  const output = join(scratch.path, "earlier-package");
-  const run = (program: string, cwd: string, ...args: string[]): void => {
-    execFileSync(program, args, { cwd, stdio: ["ignore", "ignore", "pipe"] });
-  };
-  run("git", ROOT, "clone", "--quiet", "--shared", ROOT, checkout);
-  run("git", checkout, "checkout", "--quiet", RELEASE_0_2.commit);
-  run("cp", ROOT, "-a", "node_modules", checkout);
-  const options = ["--arch", "x64", "--format", "deb", "--quick", "--output", output];
-  run("npm", checkout, "run", "--silent", "package", "--", ...options);
-  return join(output, readdirSync(output)[0] ?? "");
-}
 
 describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
   "a package on bare machines",
@@ -69,7 +52,8 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
 
     beforeAll(async () => {
       const tree = debianRoot("systemd systemd-sysv dbus iproute2 iputils-arping procps");
-      [today, earlier] = [builtPackage("deb", scratch.path), buildEarlier()];
+      today = builtPackage("deb", scratch.path);
+      earlier = builtPackage("deb", scratch.path, { checkout: RELEASE_0_4.directory });
       room = new MachineRoom(["web1", "web2", "web3"], tree);
       containers = room.machines;
       await room.onAll((machine) => machine.boot());

@@ -5,7 +5,7 @@ import { ROOT } from "../../../src/tools/build/checkout.ts";
 import type { Edit } from "../../edits/edit-generator.ts";
 import type { EditSite, MachineEvent } from "../../edits/edit-site.ts";
 import type { Steps } from "../../operator/site.ts";
-import { RELEASE_0_3 } from "../../support/released-build.ts";
+import { RELEASE_0_4 } from "../../support/released-build.ts";
 import { LabSite } from "./lab-site.ts";
 import type { MachineRoom } from "./machine-room.ts";
 
@@ -47,7 +47,7 @@ export class LabEditSite extends LabSite implements EditSite {
     const { code, stdout, stderr } = yield* this.resultOf(
       program === undefined
         ? node.paceline(...args)
-        : node.exec(process.execPath, RELEASE_0_3.command, "--run-dir", node.runDir, ...args),
+        : node.exec(process.execPath, RELEASE_0_4.command, "--run-dir", node.runDir, ...args),
     );
     return code === 0 ? JSON.parse(stdout) : `exit ${code} ${stdout}${stderr}`.replace(/\s+/g, " ");
   }

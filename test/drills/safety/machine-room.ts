@@ -9,7 +9,7 @@ import { Lab } from "../../../src/tools/lab/lab.ts";
 import type { PowerCut } from "../../operator/mutual-fencing.ts";
 import { startArbiter } from "../../support/lab-arbiter.ts";
 import { type Cut, setCuts } from "../../support/lab-switch.ts";
-import { RELEASE_0_3, RELEASE_0_4 } from "../../support/released-build.ts";
+import { RELEASE_0_4 } from "../../support/released-build.ts";
 import { ARBITER, type DrillKind } from "../drill-kinds.ts";
 import { type Installation, MACHINE_OPTIONS, Machine } from "./lab-machine.ts";
 import { type LedgerEntry, parseLedger } from "./ledger.ts";
@@ -69,10 +69,9 @@ export class MachineRoom {
     for (const name of WRITERS) writeFileSync(join(directory, `ledger-${name}`), "");
     writeFileSync(join(directory, "pages"), "");
     const definition = define(directory);
-    const old = kind.lasting ? RELEASE_0_4 : RELEASE_0_3;
     this.machines = this.lab.nodes.map((node) => {
       const isOld = kind.oldNodes?.includes(node.name);
-      return new Machine(node, definition, isOld ? old.daemon : undefined, installation);
+      return new Machine(node, definition, isOld ? RELEASE_0_4.daemon : undefined, installation);
     });
     this.#server = createServer(async (request, response) => {
       const [, caller, action, target] = request.url!.split("/");

@@ -94,8 +94,7 @@ export class SafetyCluster implements DrilledCluster {
     if (!operator.settings.job.mayHaveBeen("start") && room.ledger("job").length > jobWrites) {
       throw new Error("an acknowledged change was ignored: job ran although it was stopped");
     }
-    // A DC of release 0.3 is known to resolve pages too early.
-    if (this.#kind.oldNodes === undefined) this.#checkPages(lastWrite);
+    this.#checkPages(lastWrite);
     return { served: Date.now() - healed };
   }
 

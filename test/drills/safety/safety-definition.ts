@@ -68,9 +68,8 @@ const ON_ONE_NODE = `constraints:
     - { resource: job, with: "replicas:Promoted" }
 `;
 
-/** A DC of release 0.3 is known to violate orders, so clusters with that release have none. */
-export function hasOrders({ operator, oldNodes }: DrillKind): boolean {
-  return operator === true && oldNodes === undefined;
+export function hasOrders({ operator }: DrillKind): boolean {
+  return operator === true;
 }
 
 function orderedPart(lab: string): string {
