@@ -178,9 +178,9 @@ export class SimulatedHost {
   }
 
   /** The guardian stops what the dead daemon left, unless it is back in time. */
-  #watchOverGuarded(atLeastMs: Millis = 0): void {
+  #watchOverGuarded(guardMs: Millis = this.#parts.guardGraceMs): void {
     const { isCutOff, afterCrashMs } = this.#guardian.hold;
-    const graceMs = isCutOff ? 0 : Math.max(this.#parts.guardGraceMs, atLeastMs);
+    const graceMs = isCutOff ? 0 : guardMs;
     this.#process.after(graceMs, () => this.#guardian.stop("quick"));
     this.#process.after(Math.max(graceMs, afterCrashMs), () => this.#guardian.stop("held"));
   }
@@ -395,7 +395,7 @@ export class SimulatedHost {
   }
 
   /** The service manager starts a daemon again that failed, unless it asks to stay down. */
-  #exit({ code, reason, hasLeft, guardMs = 0 }: NodeExit): void {
+  #exit({ code, reason, hasLeft, guardMs }: NodeExit): void {
     this.exitReason = reason;
     this.#endDaemon();
     if (!hasLeft) this.#watchOverGuarded(guardMs);
