@@ -24,7 +24,6 @@ export type ControlRequest =
       readonly comment?: string;
       /** Refused with CONFLICT unless this is the version in force. */
       readonly baseVersion?: number;
-      /** An older DC ignores this, and reports no `watch`. */
       readonly revertOnFailure?: boolean;
       /** Only validate and plan, change nothing. */
       readonly dryRun?: boolean;
@@ -98,7 +97,7 @@ export interface ManualChange {
   readonly cleanup?: { readonly resource?: string; readonly node?: string };
 }
 
-/** Only plans, and changes nothing. The DC of an earlier release may not answer it. */
+/** Only plans, and changes nothing. */
 export interface WhatIfRequest extends ManualChange {
   readonly method: "what-if";
   /** Assume that this node fails now. */
