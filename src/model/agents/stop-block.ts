@@ -7,14 +7,19 @@ export interface StopBlock {
 }
 
 /** A transient node attribute per blocked instance: `ID CAUSE`. */
-const PREFIX = "#blocked-";
+export const BLOCK_PREFIX = "#blocked-";
 
 export function blockAttribute(instance: string): string {
-  return PREFIX + instance;
+  return BLOCK_PREFIX + instance;
 }
 
 export function blockText({ id, cause }: StopBlock): string {
   return `${id} ${cause}`;
+}
+
+export function readBlock(text: string): StopBlock {
+  const [id = "", ...cause] = text.split(" ");
+  return { id, cause: cause.join(" ") };
 }
 
 /** The blocks in a node's status. */
@@ -22,10 +27,10 @@ export function reportedBlocks(
   attributes: Readonly<Record<string, string>>,
 ): (StopBlock & { readonly instance: string })[] {
   return Object.keys(attributes)
-    .filter((name) => name.startsWith(PREFIX))
+    .filter((name) => name.startsWith(BLOCK_PREFIX))
     .map((name) => {
       const [id = "", ...cause] = attributes[name]!.split(" ");
-      return { instance: name.slice(PREFIX.length), id, cause: cause.join(" ") };
+      return { instance: name.slice(BLOCK_PREFIX.length), id, cause: cause.join(" ") };
     });
 }
 
