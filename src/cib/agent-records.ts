@@ -1,41 +1,40 @@
-import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
 import type { Cib, CibCommand } from "../model/cluster/cib.ts";
 import { storedName } from "./carried-state.ts";
+import { CLUSTER, recordCommand, recordsOf } from "./record-access.ts";
+import { RECORDS } from "./records.ts";
 
-/** A cluster attribute per record that may be outdated. Its value is the id of the first such takeover. */
-const OUTDATED_PREFIX = "#fencing-outdated-";
-
-function withPrefix({ attributes = [] }: Cib, prefix: string): Map<string, string> {
-  const found = attributes.filter(
-    ({ node, name }) => node === undefined && name.startsWith(prefix),
-  );
-  return new Map(found.map(({ name, value }) => [name.slice(prefix.length), value]));
-}
+/** The start of the attribute names of the agents' records. */
+export const RECORD_PREFIX = RECORDS.agent.prefix;
 
 /** The agents' records by name. */
 export function agentRecords(cib: Cib): ReadonlyMap<string, string> {
-  return withPrefix(cib, RECORD_PREFIX);
+  return recordsOf(cib, RECORDS.agent, CLUSTER);
 }
 
 /** The records that an absent node may have changed, each with the takeover that marked it. */
 export function outdatedRecords(cib: Cib): ReadonlyMap<string, string> {
-  return withPrefix(cib, OUTDATED_PREFIX);
+  return recordsOf(cib, RECORDS.outdated, CLUSTER);
+}
+
+/** An empty value removes the record. */
+export function setAgentRecord(name: string, value: string): CibCommand {
+  return recordCommand(RECORDS.agent.of(name), CLUSTER, value === "" ? undefined : value);
 }
 
 export function markOutdated(cib: Cib, takeover: string): CibCommand[] {
   const marked = outdatedRecords(cib);
   return [...agentRecords(cib).keys()]
     .filter((name) => !marked.has(name))
-    .map((name) => ({ kind: "set-attribute", name: OUTDATED_PREFIX + name, value: takeover }));
+    .map((name) => recordCommand(RECORDS.outdated.of(name), CLUSTER, takeover));
 }
 
 export function markCurrent(name: string): CibCommand {
-  return { kind: "set-attribute", name: OUTDATED_PREFIX + name };
+  return recordCommand(RECORDS.outdated.of(name), CLUSTER, undefined);
 }
 
 /** The attribute that marks a record's attribute as outdated. */
 export function outdatedMarkOf(attribute: string): string {
-  return attribute.replace(RECORD_PREFIX, OUTDATED_PREFIX);
+  return attribute.replace(RECORD_PREFIX, RECORDS.outdated.prefix);
 }
 
 /** A record's present name, which differs after a rename of its resource. */

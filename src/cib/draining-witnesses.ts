@@ -1,23 +1,22 @@
 import type { Cib, CibCommand } from "../model/cluster/cib.ts";
 import type { Definition } from "../model/definition/definition.ts";
+import { nodesWith, recordCommand } from "./record-access.ts";
+import { RECORDS } from "./records.ts";
 
-/**
- * A permanent attribute of a node that has become a witness and may still run resources. The node is planned for like
- * one in standby, and fenced if it is lost, also by a DC that has never seen its status.
+/*
+ * A node that has become a witness is draining while it may still run resources. It is planned for like a node in
+ * standby, and fenced if it is lost, also by a DC that has never seen its status.
  */
-export const DRAINING_RECORD = "#fencing-draining";
 
 /** The commands to commit before the definition `next`. They have no effect if that is then refused. */
 export function drainingMarks(current: Definition, next: Definition): CibCommand[] {
   return current.nodes
     .filter(({ name, role }) => role !== "witness" && isWitness(next, name))
-    .map(({ name }) => ({ kind: "set-attribute", node: name, name: DRAINING_RECORD, value: "1" }));
+    .map(({ name }) => recordCommand(RECORDS.draining, name, true));
 }
 
 export function drainingWitnesses(cib: Cib, definition: Definition): string[] {
-  return (cib.attributes ?? []).flatMap(({ node = "", name }) =>
-    name === DRAINING_RECORD && isWitness(definition, node) ? node : [],
-  );
+  return nodesWith(cib, RECORDS.draining).filter((node) => isWitness(definition, node));
 }
 
 /** Whether the node is a witness that is known to run nothing. */

@@ -2,14 +2,11 @@ import type { Cib } from "../model/cluster/cib.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { type SitedNode, siteOf } from "../model/definition/node-sites.ts";
 import type { Plan } from "../model/reports/plan.ts";
-import { clusterAttribute } from "./block-records.ts";
-
-/** A cluster attribute, `PRIMITIVE=SITE …`. A node's history is lost with it, and it may have been the DC. */
-export const LAST_SITES_RECORD = "#last-sites";
+import { CLUSTER, recordOf } from "./record-access.ts";
+import { RECORDS } from "./records.ts";
 
 export function lastSites(cib: Cib): ReadonlyMap<string, string> {
-  const pairs = (clusterAttribute(cib, LAST_SITES_RECORD) ?? "").matchAll(/(\S+)=(\S+)/g);
-  return new Map([...pairs].map(([, id, site]) => [id!, site!]));
+  return recordOf(cib, RECORDS.lastSites, CLUSTER) ?? new Map();
 }
 
 /** The site of each primitive that is active, or promoted, in a plan's current state. A stopped one keeps its entry. */
@@ -26,9 +23,4 @@ export function currentSites(
     if (site !== undefined) sites.set(id, site);
   }
   return sites;
-}
-
-export function formatSites(sites: ReadonlyMap<string, string>): string | undefined {
-  const pairs = [...sites].map((pair) => pair.join("="));
-  return pairs.length === 0 ? undefined : pairs.sort().join(" ");
 }

@@ -1,3 +1,5 @@
+import { reportOf } from "../cib/record-access.ts";
+import { RECORDS } from "../cib/records.ts";
 import type { ValuesOf } from "../health/catalogue/catalogue.ts";
 import {
   agentReports,
@@ -10,7 +12,6 @@ import type { ForecastFacts, ForecastWorld } from "./forecast/loss-scenario.ts";
 import { reasonUnfenceable } from "./forecast/loss-scenario.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { trustWarnings } from "./peers/node-trust.ts";
-import { TIE_BREAKER_FAILS } from "./peers/tie-breaker-input.ts";
 import { withSuccessors } from "./planning/what-if-plans.ts";
 import { remnantsOn } from "./remnants/remnants.ts";
 import { watchdogTargets, withAgentFacts } from "./settings/fencer-settings.ts";
@@ -63,7 +64,7 @@ function liveFacts(parts: NodeParts): ForecastFacts {
       : reasonUnfenceable(settings, name, (device) => deviceFault(parts, device, name)),
     hasWatchdog: guarded.includes(name) && !held.has(name),
     isNeededToCommit: needed !== undefined && (needed.length === 0 || needed.includes(name)),
-    lacksTieBreaker: status.get(name)?.attributes[TIE_BREAKER_FAILS] !== undefined,
+    lacksTieBreaker: reportOf(status.get(name)?.attributes, RECORDS.tieBreakerFails) ?? false,
     leftActive: remnantsOn(parts, name).unmanaged,
     leads: reporting(name, ({ state }) => state === "primary"),
     confirms: reporting(name, ({ isSync }) => isSync === true),

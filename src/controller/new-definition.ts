@@ -1,10 +1,6 @@
-import { HAVE_RUN_RECORD } from "../cib/block-records.ts";
-import { LAST_SITES_RECORD } from "../cib/last-sites.ts";
+import { hasTrait } from "../cib/attribute-traits.ts";
 import { compareEpochs } from "../consensus/epoch.ts";
 import { note } from "../core/note.ts";
-import { DRBD_RECORD } from "../drbd/copy-record.ts";
-import { RECORD_PREFIX } from "../model/agents/agent-record.ts";
-import { isGraceAttribute } from "../model/definition/grace-period.ts";
 import { configureServices, takeOutServers } from "./balancing/node-services.ts";
 import {
   confirmDefinition,
@@ -139,12 +135,7 @@ function cibChanged(
   // Bookkeeping aborts no transition. An idle DC plans nevertheless, to renew its standing orders.
   const isBookkeeping =
     command?.kind === "nothing" ||
-    (command?.kind === "set-attribute" &&
-      (isGraceAttribute(command.name) ||
-        command.name === HAVE_RUN_RECORD ||
-        command.name === LAST_SITES_RECORD ||
-        (command.name.startsWith(RECORD_PREFIX) &&
-          !command.name.startsWith(RECORD_PREFIX + DRBD_RECORD)))) ||
+    (command?.kind === "set-attribute" && !hasTrait("permanent", command.name, "replans")) ||
     (command?.kind === "remove-overrides" && command.ids.length === 0);
   if (isBookkeeping && parts.planning.coordinator.runner.isWalking) return;
   node.events.add("coordinator", { kind: "replan", reason: changeReason(command) });

@@ -8,6 +8,7 @@ import type { NodeOutput } from "./contracts/node-io.ts";
 import { type Coordination, encodeMessage, type NodeMessage } from "./contracts/node-message.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
 import { ReadClock } from "./contracts/read-clock.ts";
+import { RecordWriter } from "./contracts/record-writer.ts";
 import type { Silence, ThisNode } from "./contracts/this-node.ts";
 import type { ClusterDefinition } from "./definition/cluster-definition.ts";
 import type { Grace } from "./grace/grace.ts";
@@ -33,6 +34,7 @@ export class NodeContext implements ThisNode {
   readonly incarnation: number;
   readonly clock: ReadClock;
   readonly events: EventQueue;
+  readonly records: RecordWriter = new RecordWriter(this);
   readonly toSelf: NodeMessage[] = [];
   now: Instant;
   out: NodeOutput[] = [];

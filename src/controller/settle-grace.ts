@@ -1,7 +1,7 @@
+import { RECORDS } from "../cib/records.ts";
 import { note } from "../core/note.ts";
 import { spanText } from "../core/span-text.ts";
 import type { Millis } from "../core/units.ts";
-import { GRACE_OVER } from "../model/definition/grace-period.ts";
 import { loggedFact } from "../model/text/timeline-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isDc, isQuorate } from "./contracts/node-facts.ts";
@@ -85,13 +85,7 @@ function settleOwnGrace(parts: NodeParts, graceMs: Millis): void {
   }
   const isOver =
     graceMs > 0 && !isQuorate(node) && until === undefined && executor.activeResources().length > 0;
-  if (grace.hasChanged(GRACE_OVER, isOver, false)) {
-    node.events.add("lrm", {
-      kind: "set-attribute",
-      name: GRACE_OVER,
-      value: isOver ? "true" : undefined,
-    });
-  }
+  node.records.publish(RECORDS.graceOver, isOver);
 }
 
 function settleGuardian(parts: NodeParts, graceMs: Millis): void {

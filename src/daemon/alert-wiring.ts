@@ -1,8 +1,8 @@
 import type { Logger } from "pino";
+import { RECORDS } from "../cib/records.ts";
 import type { NodeMachine } from "../controller/node.ts";
 import type { AlertSender } from "../io/alerts/alert-sender.ts";
 import { NotifyRunner } from "../io/alerts/notify-runner.ts";
-import { troubleAttribute } from "../model/definition/alert-selection.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { AlertWatch } from "./alerts/alert-watch.ts";
@@ -39,7 +39,7 @@ export function reportAlertTrouble(
     const request = {
       method: "attribute",
       scope: "transient",
-      name: troubleAttribute(alert),
+      name: RECORDS.alertTrouble.of(alert).name,
     } as const;
     if (trouble === undefined) void ask({ ...request, action: "delete" });
     else void ask({ ...request, action: "set", value: trouble.slice(0, 1_000) });

@@ -1,7 +1,8 @@
+import { RECORDS } from "../cib/records.ts";
 import { type DrbdState, isConnected, isInSync } from "./drbd-state.ts";
 
-/** Followed by DRBD's name for the resource, so that no edit of the definition separates the record from the data. */
-export const DRBD_RECORD = "#drbd-";
+/** The start of the names of these records, as agents request them. */
+export const DRBD_RECORD = RECORDS.drbdCopies.prefix.slice(RECORDS.agent.prefix.length);
 
 /** In place of a node: the handler is in use, but the copies have never been compared. */
 export const UNKNOWN_COPY = "?";

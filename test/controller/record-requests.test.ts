@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import { RECORD_PREFIX } from "../../src/cib/agent-records.ts";
 import { applyCommand, emptyCib } from "../../src/cib/apply-command.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { RecordRequests } from "../../src/controller/requests/record-requests.ts";
-import { RECORD_PREFIX } from "../../src/model/agents/agent-record.ts";
 import type { CibCommand, CibResult } from "../../src/model/cluster/cib.ts";
 
 const TEXT = `cluster: records

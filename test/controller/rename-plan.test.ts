@@ -1,9 +1,13 @@
 import { expect, test } from "vitest";
-import { agentRecords, markOutdated, outdatedRecords } from "../../src/cib/agent-records.ts";
+import {
+  agentRecords,
+  markOutdated,
+  outdatedRecords,
+  RECORD_PREFIX,
+} from "../../src/cib/agent-records.ts";
 import { applyCommand, emptyCib } from "../../src/cib/apply-command.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { planRenames } from "../../src/controller/renames/rename-plan.ts";
-import { RECORD_PREFIX } from "../../src/model/agents/agent-record.ts";
 import type { CibCommand, OverrideKind } from "../../src/model/cluster/cib.ts";
 import { overrideId } from "../../src/model/cluster/override-id.ts";
 

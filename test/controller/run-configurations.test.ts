@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { HAVE_RUN_RECORD } from "../../src/cib/block-records.ts";
+import { RECORDS } from "../../src/cib/records.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { RunConfigurations } from "../../src/controller/blocks/run-configurations.ts";
 import type { ThisNode } from "../../src/controller/contracts/this-node.ts";
@@ -13,8 +13,9 @@ resources:
   web: { agent: ocf:test:web, params: { port: 80 }, meta: { target-role: Stopped } }
 `);
 
-function dc(record: string | undefined): ThisNode {
-  const attributes = record === undefined ? [] : [{ name: HAVE_RUN_RECORD, value: record }];
+function dc(record: readonly string[] | undefined): ThisNode {
+  const attributes =
+    record === undefined ? [] : [{ name: RECORDS.haveRun.name, value: record.join(" ") }];
   return { definition, cib: { definition: {}, attributes }, wall: () => 0 } as unknown as ThisNode;
 }
 
@@ -27,7 +28,7 @@ function isUntried(node: ThisNode, port: string): boolean {
 
 test("everything that is defined at the end of an upgrade counts as having run", () => {
   expect(isUntried(dc(undefined), "80")).toBe(false);
-  const record = new RunConfigurations().nextText(dc(undefined));
+  const record = new RunConfigurations().nextKeys(dc(undefined));
   expect(isUntried(dc(record), "80")).toBe(false);
   expect(isUntried(dc(record), "8o")).toBe(true);
 });

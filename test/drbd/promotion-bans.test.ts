@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
-import { outdatedMarkOf } from "../../src/cib/agent-records.ts";
+import { outdatedMarkOf, RECORD_PREFIX } from "../../src/cib/agent-records.ts";
 import { emptyCib } from "../../src/cib/apply-command.ts";
 import { DRBD_RECORD } from "../../src/drbd/copy-record.ts";
 import { withPromotionBans } from "../../src/drbd/promotion-bans.ts";
-import { RECORD_PREFIX } from "../../src/model/agents/agent-record.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { reportedBlocks } from "../../src/model/agents/stop-block.ts";
+import { reportsOf } from "../../src/cib/record-access.ts";
+import { RECORDS } from "../../src/cib/records.ts";
 import { Bench } from "./bench.ts";
 
 function blocked(): { bench: Bench; id: string } {
@@ -8,7 +9,7 @@ function blocked(): { bench: Bench; id: string } {
     bench.execute(operation, { isUntried: true });
     bench.done(`web.${operation}`, 1);
   }
-  return { bench, id: reportedBlocks(bench.attributes())[0]!.id };
+  return { bench, id: reportsOf(bench.attributes(), RECORDS.ownBlock)[0]![1].id };
 }
 
 test("a blocked instance counts as active until the CIB has that very block", () => {
@@ -24,7 +25,7 @@ test("neither a probe nor the confirmation of an earlier block ends a block", ()
   bench.execute("monitor", { expectedRc: 7 });
   bench.done("web.monitor", 7);
   bench.step({ kind: "unblock", resource: "web", id: "earlier", confirmedBy: "jo" });
-  expect(reportedBlocks(bench.attributes())).toHaveLength(1);
+  expect(reportsOf(bench.attributes(), RECORDS.ownBlock)).toHaveLength(1);
 });
 
 test("a retry that fails after the confirmation leaves no failed stop to fence for", () => {
@@ -47,5 +48,5 @@ test("after a failed reload, the stop has the parameters that ran, and does not 
     command: { params: { device: "eth0" } },
   });
   bench.done("web.stop", 1);
-  expect(reportedBlocks(bench.attributes())).toEqual([]);
+  expect(reportsOf(bench.attributes(), RECORDS.ownBlock)).toEqual([]);
 });

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { recorded } from "../../src/controller/state/node-records.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { isolate } from "./grace-cluster.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
@@ -11,7 +10,9 @@ const PAIR = { ...ALONE, nodes: 2, quorum: "disk: /dev/sdb" };
 const BOTH = { properties: WATCHDOG };
 
 function recordOf(cluster: SimulatedCluster): string | undefined {
-  return recorded({ cib: cluster.observe(dcOf(cluster))!.cib! }, "node1", "#watchdog");
+  return cluster
+    .observe(dcOf(cluster))!
+    .cib!.attributes?.find(({ node, name }) => node === "node1" && name === "#watchdog")?.value;
 }
 
 function setTimeoutTo({ ask, cluster }: ReturnType<typeof watchedCluster>, time: string): void {

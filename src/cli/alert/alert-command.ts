@@ -1,10 +1,11 @@
+import { RECORDS } from "../../cib/records.ts";
 import { loadDefinition } from "../../config/load-definition.ts";
 import { errorText } from "../../core/error-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import type { Millis } from "../../core/units.ts";
 import { type AlertMessage, alertMessages, deliver } from "../../io/alerts/alert-delivery.ts";
-import { alertListOption, troubleAttribute } from "../../model/definition/alert-selection.ts";
+import { alertListOption } from "../../model/definition/alert-selection.ts";
 import type { AlertSettings } from "../../model/definition/definition.ts";
 import { maskValue } from "../../model/definition/secret-mask.ts";
 import { plain } from "../../views/format/paint.ts";
@@ -39,7 +40,7 @@ export async function testAlert(context: CliContext, name: string): Promise<Exit
       }
     }
     if (results.every(({ ok }) => ok)) {
-      const attribute = { scope: "transient", name: troubleAttribute(name) } as const;
+      const attribute = { scope: "transient", name: RECORDS.alertTrouble.of(name).name } as const;
       // The read group may not clear the warning.
       await client
         .request({ method: "attribute", action: "delete", ...attribute })

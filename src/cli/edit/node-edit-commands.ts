@@ -1,6 +1,6 @@
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isInternalAttribute } from "../../model/agents/internal-attributes.ts";
+import { isInternalAttribute } from "../../cib/internal-attributes.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { plain } from "../../views/format/paint.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";

@@ -1,8 +1,10 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { isActing, type NodeFacts } from "../contracts/node-facts.ts";
 import { requiresFencing } from "../fencing/stale-copies.ts";
 import { type ActionWait, holdActions } from "../holds/hold-rules.ts";
-import { type OwnReport, UNADMITTED } from "../peers/own-report.ts";
+import type { OwnReport } from "../peers/own-report.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
 /*
@@ -38,7 +40,9 @@ export function unadmittedMembers(
   if (!isActing(node) || !node.definition.choices.fencingEnabled) return [];
   return status
     .memberNames()
-    .filter((name) => !own.isAdmitted || status.get(name)?.attributes[UNADMITTED] !== undefined);
+    .filter(
+      (name) => !own.isAdmitted || reportOf(status.get(name)?.attributes, RECORDS.unadmitted),
+    );
 }
 
 /** The hold `NOT_ADMITTED`. */

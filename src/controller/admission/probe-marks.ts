@@ -1,7 +1,8 @@
+import { recordOrder, reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { requiresFencing } from "../fencing/stale-copies.ts";
-import { PROBED, UNADMITTED } from "../peers/own-report.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 
 /** On an acting coordinator: tells each unadmitted member the outcome of its probes and stops. Only a plan shows it. */
@@ -21,13 +22,17 @@ export class ProbeMarks {
       requiresFencing(node.definition, resource),
     );
     for (const name of status.memberNames()) {
-      const attributes = status.get(name)?.attributes ?? {};
-      if (attributes[UNADMITTED] === undefined || busy.has(name)) continue;
+      const attributes = status.get(name)?.attributes;
+      if (!reportOf(attributes, RECORDS.unadmitted) || busy.has(name)) continue;
       const value = exclusive.some(({ current }) => current.nodes.includes(name))
         ? "active"
         : "idle";
-      if (attributes[PROBED] === value) continue;
-      const order = { kind: "set-attribute", term: by.term, name: PROBED, value } as const;
+      if (reportOf(attributes, RECORDS.probed) === value) continue;
+      const order = {
+        kind: "set-attribute",
+        term: by.term,
+        ...recordOrder(RECORDS.probed, value),
+      } as const;
       node.send(name, { t: "order", by, order });
     }
   }

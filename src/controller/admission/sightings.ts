@@ -1,13 +1,12 @@
+import { reportOf } from "../../cib/record-access.ts";
+import type { Sighting } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
-import type { OutsideReport } from "../../model/cluster/peer.ts";
 import { isQuorate } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-
-/** A transient attribute: `NODE:INCARNATION:SERIAL:STATE ...` for the nodes that its owner heard outside the view. */
-const RELAYED = "#fencing-outside";
 
 /** A node that is heard for longer than this is not simply joining. */
 const JOIN_MS: Millis = 1_000;
@@ -15,12 +14,6 @@ const JOIN_MS: Millis = 1_000;
 const RESTART_MS: Millis = 10_000;
 /** Operations have their own timeouts. This one covers a node that cannot plan at all. */
 const PROBING_MAX_MS: Millis = 600_000;
-
-/** The last report of a node outside the view. */
-export interface Sighting extends OutsideReport {
-  readonly name: string;
-  readonly incarnation: number;
-}
 
 interface Heard {
   readonly sighting: Sighting;
@@ -36,7 +29,6 @@ interface Heard {
  */
 export class Sightings {
   readonly #heard = new Map<string, Heard>();
-  #published: string | undefined;
   #dueAt: Instant | undefined;
 
   nextDeadline(): Instant | undefined {
@@ -56,15 +48,12 @@ export class Sightings {
     const all = [...this.#heard.values()];
     const deadlines = all.map((each) => (each.isRelayed ? givesUpAt(each) : each.since + JOIN_MS));
     this.#dueAt = earliest(deadlines.filter((at) => at !== undefined && at > now));
-    const words = all.flatMap((heard) => {
-      const { name, incarnation, serial, state } = heard.sighting;
+    const relayed = all.flatMap((heard): Sighting | [] => {
+      if (!heard.isRelayed) return [];
       const isOver = now >= (givesUpAt(heard) ?? Number.POSITIVE_INFINITY);
-      return heard.isRelayed ? `${name}:${incarnation}:${serial}:${isOver ? "active" : state}` : [];
+      return isOver ? { ...heard.sighting, state: "active" } : heard.sighting;
     });
-    const value = words.length === 0 ? undefined : words.join(" ");
-    if (value === this.#published) return;
-    this.#published = value;
-    node.events.add("lrm", { kind: "set-attribute", name: RELAYED, value });
+    node.records.publish(RECORDS.sightings, relayed);
   }
 }
 
@@ -103,10 +92,5 @@ function givesUpAt({ sighting, since, silentSince }: Heard): Instant | undefined
 export function relayedSightings(status: CollectedStatus): Sighting[] {
   return status
     .memberNames()
-    .flatMap((member) => status.get(member)?.attributes[RELAYED]?.split(" ") ?? [])
-    .map((word) => {
-      const [name = "", incarnation, serial, state] = word.split(":");
-      const known = state === "idle" || state === "probing" ? state : "active";
-      return { name, incarnation: Number(incarnation), serial: Number(serial), state: known };
-    });
+    .flatMap((member) => reportOf(status.get(member)?.attributes, RECORDS.sightings) ?? []);
 }

@@ -1,4 +1,5 @@
 import { openFencing } from "../../cib/away-nodes.ts";
+import type { Sighting } from "../../cib/record-codecs.ts";
 import type { ClusterStatus, NodeStatus } from "../../model/cluster/cluster-status.ts";
 import type { NodeReason } from "../../model/reports/status-codes.ts";
 import type { NodeReport, StatusReport } from "../../model/reports/status-report.ts";
@@ -8,7 +9,7 @@ import { contactOf } from "../peers/node-contact.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { compareReports, isSinceAdmission, unrecordedMembers } from "./admission-records.ts";
-import { relayedSightings, type Sighting } from "./sightings.ts";
+import { relayedSightings } from "./sightings.ts";
 
 /** The states of one report in the order in which they can follow each other. */
 const STATES: readonly Sighting["state"][] = ["probing", "idle", "active"];

@@ -1,15 +1,10 @@
 import { openFencing } from "../../cib/away-nodes.ts";
-import {
-  BLOCKS_RECORD,
-  type BlockRecord,
-  clusterAttribute,
-  HAVE_RUN_RECORD,
-  recordedBlocks,
-} from "../../cib/block-records.ts";
+import type { BlockRecord } from "../../cib/block-records.ts";
+import { CLUSTER, recordOf, reportsOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { note } from "../../core/note.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import { isFailureAttribute } from "../../lrm/failcounts.ts";
-import { reportedBlocks } from "../../model/agents/stop-block.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { ClusterStatus, NodeStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
@@ -43,7 +38,6 @@ export class ClusterBlocks {
   readonly haveRun = new RunConfigurations();
   readonly #node: ThisNode;
   readonly #status: CollectedStatus;
-  readonly #writing = new Set<string>();
   /** The ids of absent nodes' blocks that the next record omits. */
   readonly #confirmed = new Set<string>();
   #plan: Plan | undefined;
@@ -67,8 +61,10 @@ export class ClusterBlocks {
     const status = by !== undefined && this.#status.isMember(name) && this.#status.get(name);
     if (!status && (known.length === 0 || isOff(cib, name))) return [];
     const blocks = status
-      ? reportedBlocks(status.attributes).map(
-          (block) => known.find(({ id }) => id === block.id) ?? this.#newRecord(name, block),
+      ? reportsOf(status.attributes, RECORDS.ownBlock).map(
+          ([instance, block]) =>
+            known.find(({ id }) => id === block.id) ??
+            this.#newRecord(name, { instance, ...block }),
         )
       : known;
     return blocks.map((block) => coveringIn(configurationsOf(policy, this.#node.wall()), block));
@@ -111,13 +107,14 @@ export class ClusterBlocks {
     this.#dueAt = node.now + RECORD_INTERVAL_MS;
     this.haveRun.observe(node, this.#status);
     if (!isDc(node) || node.cib.definition === undefined) return;
-    this.#write(HAVE_RUN_RECORD, this.haveRun.nextText(node));
+    const keys = this.haveRun.nextKeys(node);
+    if (keys !== undefined) node.records.write(RECORDS.haveRun, CLUSTER, keys);
     const all = this.list();
     for (const id of this.#confirmed)
       if (!all.some((each) => each.id === id && !this.#status.isMember(each.node)))
         this.#confirmed.delete(id);
     const blocks = all.filter(({ id }) => !this.#confirmed.has(id));
-    this.#write(BLOCKS_RECORD, blocks.length === 0 ? undefined : JSON.stringify(blocks));
+    node.records.write(RECORDS.blocks, CLUSTER, blocks);
   }
 
   /** Orders a member to end a block. Without `confirmedBy`, the node runs the stop again. */
@@ -172,14 +169,10 @@ export class ClusterBlocks {
     const keys = configurationsOf(policy, this.#node.wall()).get(resource)?.keys ?? [];
     return keys.some((key) => this.haveRun.has(this.#node, key));
   }
+}
 
-  #write(name: string, value: string | undefined): void {
-    const node = this.#node;
-    if (value === clusterAttribute(node.cib, name) || this.#writing.has(name)) return;
-    this.#writing.add(name);
-    const change = { name, ...(value !== undefined && { value }) };
-    node.events.propose({ kind: "set-attribute", ...change }, () => this.#writing.delete(name));
-  }
+function recordedBlocks(cib: Cib): readonly BlockRecord[] {
+  return recordOf(cib, RECORDS.blocks, CLUSTER) ?? [];
 }
 
 function isOff({ fencing }: Cib, node: string): boolean {

@@ -1,4 +1,5 @@
-import { clusterAttribute, HAVE_RUN_RECORD } from "../../cib/block-records.ts";
+import { CLUSTER, recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { EXECUTION, isActiveCode } from "../../model/agents/exit-code.ts";
 import type { OperationRequest } from "../../model/agents/operation.ts";
 import type { OperationRecord, ResourceHistory } from "../../model/cluster/cluster-status.ts";
@@ -15,7 +16,7 @@ const KEYS_MAX = 2_000;
 
 /** Begins the record of a new cluster, before its first definition. */
 export function recordNothingRun(node: ThisNode): void {
-  node.events.propose({ kind: "set-attribute", name: HAVE_RUN_RECORD, value: "" }, () => undefined);
+  node.records.propose(RECORDS.haveRun, CLUSTER, []);
 }
 
 /**
@@ -23,7 +24,7 @@ export function recordNothingRun(node: ThisNode): void {
  * everything that is defined at the upgrade counts as having run.
  */
 export class RunConfigurations {
-  #text: string | undefined;
+  #recorded: readonly string[] | undefined;
   #keys: ReadonlySet<string> = new Set();
   readonly #uncommitted = new Set<string>();
   #seen = new WeakSet<object>();
@@ -56,22 +57,22 @@ export class RunConfigurations {
     }
   }
 
-  /** The text that the record should have. */
-  nextText(node: ThisNode): string | undefined {
+  /** The keys that the record should have; undefined if it needs no change. */
+  nextKeys(node: ThisNode): string[] | undefined {
     const committed = this.#committed(node);
-    const isFirst = this.#text === undefined;
-    if (!isFirst && this.#uncommitted.size === 0) return this.#text;
+    const isFirst = this.#recorded === undefined;
+    if (!isFirst && this.#uncommitted.size === 0) return undefined;
     const keys = [...new Set([...(isFirst ? definedKeys(node) : committed), ...this.#uncommitted])];
     const surplus = keys.length - KEYS_MAX;
     const defined = new Set(surplus > 0 ? definedKeys(node) : []);
     const kept = (key: string) => defined.has(key) || this.#uncommitted.has(key);
-    return keys.filter((key, index) => index >= surplus || kept(key)).join(" ");
+    return keys.filter((key, index) => index >= surplus || kept(key));
   }
 
   #isUntried(node: ThisNode, { operation, resource, agent, digest }: OperationRequest): boolean {
     if (operation !== "start" && operation !== "stop") return false;
     if (this.has(node, configurationKey(resource, agent, digest))) return false;
-    if (this.#text === undefined && node.cib.definition !== undefined) return false;
+    if (this.#recorded === undefined && node.cib.definition !== undefined) return false;
     if (operation === "start") return true;
     // An operation's own parameters give the stop another digest than the start.
     const defined = configurationsOf(node.definition.policy, node.wall());
@@ -79,12 +80,13 @@ export class RunConfigurations {
   }
 
   #committed({ cib }: NodeFacts): ReadonlySet<string> {
-    const text = clusterAttribute(cib, HAVE_RUN_RECORD);
-    if (text === this.#text) return this.#keys;
+    const recorded = recordOf(cib, RECORDS.haveRun, CLUSTER);
+    if (recorded === this.#recorded) return this.#keys;
     // The state of another epoch may lack keys that were committed here.
-    if (!text?.startsWith(this.#text ?? "")) this.#seen = new WeakSet();
-    this.#text = text;
-    this.#keys = new Set(text ? text.split(" ") : []);
+    if (!recorded || this.#recorded?.some((key, index) => key !== recorded[index]))
+      this.#seen = new WeakSet();
+    this.#recorded = recorded;
+    this.#keys = new Set(recorded);
     for (const key of this.#uncommitted) if (this.#keys.has(key)) this.#uncommitted.delete(key);
     return this.#keys;
   }

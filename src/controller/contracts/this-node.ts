@@ -5,11 +5,13 @@ import type { NodeFacts } from "./node-facts.ts";
 import type { NodeOutput } from "./node-io.ts";
 import type { NodeMessage } from "./node-message.ts";
 import type { ReadClock } from "./read-clock.ts";
+import type { RecordWriter } from "./record-writer.ts";
 
 /** The interface through which a part acts: it emits outputs, queues events and sends messages. */
 export interface ThisNode extends NodeFacts {
   readonly clock: ReadClock;
   readonly events: EventQueue;
+  readonly records: RecordWriter;
   /** The pending messages from this node to itself. */
   readonly toSelf: NodeMessage[];
   /** The outputs of the current step. */

@@ -1,4 +1,5 @@
 import { withPermanentAttributes } from "../../cib/attribute-policy.ts";
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import { drainingWitnesses } from "../../cib/draining-witnesses.ts";
 import { lastSites } from "../../cib/last-sites.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
@@ -9,7 +10,6 @@ import { withPromotionBans } from "../../drbd/promotion-bans.ts";
 import type { Cib, DefinitionVersion, Override } from "../../model/cluster/cib.ts";
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition, NodeSettings } from "../../model/definition/definition.ts";
-import { isGraceAttribute } from "../../model/definition/grace-period.ts";
 import { type PolicyDefinition, primitivesIn } from "../../model/definition/policy-definition.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { StoppedValues } from "../../model/definition/stopped-settings.ts";
@@ -186,7 +186,9 @@ export class ActiveDefinition {
    * Pacemaker restarts it by default; paceline stops only the surplus copy, so service continues.
    */
   #live(cib: Cib, definition = this.#definition): PolicyDefinition {
-    const attributes = (cib.attributes ?? []).filter(({ name }) => !isGraceAttribute(name));
+    const attributes = (cib.attributes ?? []).filter(({ name }) =>
+      hasTrait("permanent", name, "rules"),
+    );
     const policy = withPermanentAttributes(withUnsupportedBlocked(definition.policy), attributes);
     return {
       ...withPromotionBans(policy, cib),

@@ -1,8 +1,9 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { withStoppedValues } from "../../config/edit/stopped-values.ts";
 import { note } from "../../core/note.ts";
 import type { NodeSettings } from "../../model/definition/definition.ts";
 import {
-  offlineAttribute,
   STOPPED_PATHS,
   type StoppedPath,
   type StoppedValues,
@@ -12,14 +13,11 @@ import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
-/** The transient attribute of a node that uses the addresses in its own file: `moved-nodes.ts`. */
-export const MOVED_ADDRESSES = "#offline-addresses";
-
 /** Whether all members have reported that they were started with this value. */
 export function isUsedByAll(status: CollectedStatus, path: StoppedPath, value: string): boolean {
   const used = status
     .memberNames()
-    .map((name) => status.get(name)?.attributes[offlineAttribute(path)]);
+    .map((name) => reportOf(status.get(name)?.attributes, RECORDS.offlineSetting.of(path)));
   return used.length > 0 && used.every((each) => each === value);
 }
 
@@ -29,7 +27,6 @@ export function isUsedByAll(status: CollectedStatus, path: StoppedPath, value: s
  */
 export class OfflineSettings {
   readonly #values: readonly (readonly [StoppedPath, string])[];
-  readonly #reported = new Map<string, string | undefined>();
   /** The term and the base version of the last proposal. */
   #proposed = "";
 
@@ -45,14 +42,14 @@ export class OfflineSettings {
     status: CollectedStatus,
     moved: readonly NodeSettings[] | undefined,
   ): void {
-    this.#report(
-      node,
-      MOVED_ADDRESSES,
-      moved?.find(({ name }) => name === node.self)?.addresses.join(" "),
-    );
+    const own = moved?.find(({ name }) => name === node.self);
+    node.records.publish(RECORDS.movedAddresses, own?.addresses);
     for (const [path, value] of this.#values) {
       const differs = stoppedValue(node.definition, path) !== value;
-      const isNew = this.#report(node, offlineAttribute(path), differs ? value : undefined);
+      const isNew = node.records.publish(
+        RECORDS.offlineSetting.of(path),
+        differs ? value : undefined,
+      );
       if (differs && isNew) {
         const message = `this node uses ${path}=${value}, which was set while it was stopped; the other nodes need the same value`;
         node.out.push(note("info", "offline-setting", message));
@@ -60,14 +57,6 @@ export class OfflineSettings {
       if (differs && isDc(node) && isUsedByAll(status, path, value))
         this.#commit(node, path, value);
     }
-  }
-
-  /** Returns true if the value has changed. */
-  #report(node: ThisNode, name: string, value: string | undefined): boolean {
-    if (this.#reported.get(name) === value) return false;
-    this.#reported.set(name, value);
-    node.events.add("lrm", { kind: "set-attribute", name, value });
-    return true;
   }
 
   #commit(node: ThisNode, path: StoppedPath, value: string): void {

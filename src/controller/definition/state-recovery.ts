@@ -1,3 +1,4 @@
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import { note } from "../../core/note.ts";
 import { warning } from "../../health/warning.ts";
 import type { CibCommand } from "../../model/cluster/cib.ts";
@@ -14,7 +15,7 @@ import type { ReplicatedCib } from "./replicated-cib.ts";
 export function isUserChange(logged: unknown): boolean {
   const command = logged as CibCommand;
   if (command.kind === "remove-overrides") return command.ids.length > 0;
-  if (command.kind === "set-attribute") return !command.name.startsWith("#");
+  if (command.kind === "set-attribute") return hasTrait("permanent", command.name, "requested");
   return ["apply-definition", "set-override", "set-ticket"].includes(command.kind);
 }
 

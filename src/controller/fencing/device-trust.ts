@@ -1,9 +1,9 @@
+import { recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { note } from "../../core/note.ts";
 import { warning } from "../../health/warning.ts";
-import { DISTRUST_RECORD } from "../../model/definition/grace-period.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
 
 interface Verdict {
   readonly device: string;
@@ -17,7 +17,6 @@ interface Verdict {
  * since the DC may be the next node to be fenced.
  */
 export class DeviceTrust {
-  readonly #writer = new RecordWriter();
   /** Verdicts that are not in the CIB yet. */
   readonly #unrecorded = new Map<string, Verdict>();
 
@@ -25,7 +24,7 @@ export class DeviceTrust {
   isDistrusted(node: NodeFacts, device: string, target: string): boolean {
     return (
       this.#unrecorded.get(`${target} ${device}`)?.isDistrusted === true ||
-      isRecorded(node, device, target)
+      hasRecord(node, device, target)
     );
   }
 
@@ -45,16 +44,15 @@ export class DeviceTrust {
 
   settle(node: ThisNode): void {
     for (const [key, { device, target, isDistrusted }] of this.#unrecorded) {
-      const name = DISTRUST_RECORD + device;
+      const record = RECORDS.distrusted.of(device);
       const isSettled =
-        isRecorded(node, device, target) === isDistrusted && !this.#writer.isOpen(target, name);
+        hasRecord(node, device, target) === isDistrusted && !node.records.isOpen(record, target);
       if (isSettled || (!isDistrusted && node.by === undefined)) this.#unrecorded.delete(key);
-      else if (isDc(node))
-        this.#writer.write(node, target, name, isDistrusted ? "true" : undefined);
+      else if (isDc(node)) node.records.write(record, target, isDistrusted);
     }
   }
 }
 
-function isRecorded(node: NodeFacts, device: string, target: string): boolean {
-  return recorded(node, target, DISTRUST_RECORD + device) !== undefined;
+function hasRecord(node: NodeFacts, device: string, target: string): boolean {
+  return recordOf(node.cib, RECORDS.distrusted.of(device), target) ?? false;
 }

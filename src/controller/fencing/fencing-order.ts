@@ -1,3 +1,6 @@
+import { recordOf } from "../../cib/record-access.ts";
+import type { PairOrder } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Millis } from "../../core/units.ts";
 import { delayOf, levelsFor } from "../../fencing/device-use.ts";
 import type { Definition } from "../../model/definition/definition.ts";
@@ -11,11 +14,7 @@ import {
   priorityDelay,
   type Turn,
 } from "../settings/fencing-priority.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
 import { agentDelay } from "./off-times.ts";
-
-/** A permanent attribute of the first node by name: both incarnations, the index in `STEPS`, and "tie". */
-const RECORD = "#fencing-order";
 
 /**
  * The positions of the first and the last node by name. The DC moves one step per commit, and its peer is at most
@@ -36,7 +35,6 @@ const FIRST_STEP = 2;
  * for example during a live migration or while a resource is active on both.
  */
 export class FencingOrder {
-  readonly #writer = new RecordWriter();
   #facts: readonly unknown[] = [];
 
   settle(node: ThisNode, plan: Plan | undefined): void {
@@ -44,7 +42,7 @@ export class FencingOrder {
     if (plan === undefined || !isDc(node) || facts.every((each, i) => each === this.#facts[i]))
       return;
     const pair = pairOf(node);
-    if (pair !== undefined && this.#writer.isOpen(pair[0], RECORD)) return;
+    if (pair !== undefined && node.records.isOpen(RECORDS.fencingOrder, pair[0])) return;
     this.#facts = facts;
     if (!pair?.every((name) => node.members().has(name))) return;
     const { definition } = node;
@@ -58,12 +56,8 @@ export class FencingOrder {
     const goal = lead >= 0 ? 0 : STEPS.length - 1;
     const at = readRecord(node, pair)?.step;
     const step = at === undefined ? FIRST_STEP : at + Math.sign(goal - at);
-    this.#writer.write(
-      node,
-      a,
-      RECORD,
-      `${stampOf(node, pair)} ${step}${serving === 0 ? " tie" : ""}`,
-    );
+    const incarnations = incarnationsOf(node, pair);
+    node.records.write(RECORDS.fencingOrder, a, { incarnations, step, isTie: serving === 0 });
   }
 }
 
@@ -85,18 +79,18 @@ export function pairOf(node: ThisNode): [string, string] | undefined {
   return a && b && !third ? [a, b] : undefined;
 }
 
-function readRecord(
-  node: NodeFacts,
-  pair: [string, string],
-): { step: number; isTie: boolean } | undefined {
-  const [stamp, step, tie] = recorded(node, pair[0], RECORD)?.split(" ") ?? [];
-  return stamp === stampOf(node, pair)
-    ? { step: Number(step), isTie: tie !== undefined }
-    : undefined;
+function readRecord(node: NodeFacts, pair: [string, string]): PairOrder | undefined {
+  const record = recordOf(node.cib, RECORDS.fencingOrder, pair[0]);
+  const isCurrent = incarnationsOf(node, pair).every((each, i) => each === record?.incarnations[i]);
+  return isCurrent ? record : undefined;
 }
 
-function stampOf({ self, incarnation, incarnations }: NodeFacts, pair: readonly string[]): string {
-  return pair.map((name) => (name === self ? incarnation : incarnations.get(name))).join("/");
+/** That of a peer that has not been heard is NaN, which matches no record. */
+function incarnationsOf(
+  { self, incarnation, incarnations }: NodeFacts,
+  pair: readonly string[],
+): number[] {
+  return pair.map((name) => (name === self ? incarnation : (incarnations.get(name) ?? Number.NaN)));
 }
 
 function fixedDelay(definition: Definition, target: string): Millis {

@@ -11,7 +11,6 @@ import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
 import type { Respond } from "../contracts/replies.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
-import { RecordWriter } from "../state/node-records.ts";
 import { DelegatedCalls } from "./delegated-calls.ts";
 import { DeviceCalls } from "./device-calls.ts";
 import { DeviceChecks } from "./device-checks.ts";
@@ -154,13 +153,10 @@ export class FencingState {
   readonly fencedIncarnations = new Map<string, FencedIncarnation>();
   /** The machine that feeds this node's watchdog. */
   readonly selfFence = new SelfFence();
-  /** The transient attributes that describe this node's boot and watchdog. */
-  readonly published = new Map<string, string | undefined>();
   /** Set once this node is to leave with active resources: the rest of the leave, until it has been called. */
   afterDisarming: (() => void)[] | undefined;
   /** This node stops its resources, because it cannot record that its watchdog is unavailable. */
   stopsForWatchdog = false;
-  readonly memberRecords = new RecordWriter();
   readonly stale = new StaleCopies();
   readonly overlaps = new Overlaps();
   /** On the DC: the members that are recorded as off. */

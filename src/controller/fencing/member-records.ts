@@ -1,35 +1,30 @@
 import { openFencing } from "../../cib/away-nodes.ts";
+import { isRecorded, nodesWith, recordOf, reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { staysActive } from "../planning/stays-active.ts";
-import { recordedWatchdog, WATCHDOG_ATTRIBUTE, watchdogWait } from "../settings/fencer-settings.ts";
+import { watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { type RecordWriter, recorded } from "../state/node-records.ts";
-
-/** A transient attribute: the node's boot id. */
-export const BOOT_ID = "#fencing-boot-id";
-/** A permanent attribute: the boot id, and the first incarnation that was a member in that boot. */
-const BOOT_RECORD = "#fencing-joined-in";
-/** A transient attribute: the path of a watchdog device that another program holds. */
-export const WATCHDOG_BUSY = "#fencing-watchdog-busy";
 
 /** Commits each member's watchdog and boot, for later DCs that have never seen the node. */
-export function recordMembers(node: ThisNode, status: CollectedStatus, writer: RecordWriter): void {
+export function recordMembers(node: ThisNode, status: CollectedStatus): void {
   const isUsed = watchdogWait(node.definition) > 0;
-  for (const { node: name, name: key } of isUsed ? [] : (node.cib.attributes ?? [])) {
-    if (key === WATCHDOG_ATTRIBUTE && name !== undefined) writer.write(node, name, key, "0");
-  }
+  for (const name of isUsed ? [] : nodesWith(node.cib, RECORDS.watchdog))
+    node.records.write(RECORDS.watchdog, name, 0);
   if (!node.definition.choices.fencingEnabled) return;
   for (const [name, incarnation] of node.members()) {
-    const { [WATCHDOG_ATTRIBUTE]: said, [BOOT_ID]: boot } = status.get(name)?.attributes ?? {};
-    const isChanged = isUsed && said !== undefined && said !== recordedWatchdog(node, name);
-    if (isChanged && (said === "0" || !isLeaveUnderWay(node, status)))
-      writer.write(node, name, WATCHDOG_ATTRIBUTE, said);
+    const attributes = status.get(name)?.attributes;
+    const said = isUsed ? reportOf(attributes, RECORDS.ownWatchdog) : undefined;
+    const isChanged = said !== undefined && !isRecorded(node.cib, RECORDS.watchdog, name, said);
+    if (isChanged && (said === 0 || !isLeaveUnderWay(node, status)))
+      node.records.write(RECORDS.watchdog, name, said);
+    const boot = reportOf(attributes, RECORDS.bootId);
     const isNewBoot =
-      boot !== undefined && !recorded(node, name, BOOT_RECORD)?.startsWith(`${boot} `);
+      boot !== undefined && boot !== recordOf(node.cib, RECORDS.joinedIn, name)?.boot;
     if (isNewBoot && openFencing(node.cib.fencing, name) === undefined)
-      writer.write(node, name, BOOT_RECORD, `${boot} ${incarnation}`);
+      node.records.write(RECORDS.joinedIn, name, { boot, incarnation });
   }
 }
 
@@ -38,8 +33,9 @@ export function fencedBoot(
   node: NodeFacts,
   record: { readonly target: string; readonly incarnation?: number | undefined },
 ): string | undefined {
-  const [boot, first] = recorded(node, record.target, BOOT_RECORD)?.split(" ") ?? [];
-  return (record.incarnation ?? Number.POSITIVE_INFINITY) >= Number(first) ? boot : undefined;
+  const joined = recordOf(node.cib, RECORDS.joinedIn, record.target);
+  const { incarnation = Number.POSITIVE_INFINITY } = record;
+  return joined && incarnation >= joined.incarnation ? joined.boot : undefined;
 }
 
 /** The records of `recordDisarming` must last until the leaving member is gone. */
@@ -59,8 +55,6 @@ export function recordDisarming(node: ThisNode, coordinator: Coordinator, leaver
   if (watchdogWait(node.definition) === 0) return;
   const names = coordinator.isWindingDown ? node.members().keys() : [leaver];
   for (const name of names) {
-    if (staysActive(coordinator, name).length === 0) continue;
-    const change = { node: name, name: WATCHDOG_ATTRIBUTE, value: "0" };
-    node.events.propose({ kind: "set-attribute", ...change }, () => undefined);
+    if (staysActive(coordinator, name).length > 0) node.records.propose(RECORDS.watchdog, name, 0);
   }
 }

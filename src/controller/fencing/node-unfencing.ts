@@ -1,5 +1,8 @@
 import { MAX_FENCING } from "../../cib/apply-command.ts";
 import { lastFencing, openFencing } from "../../cib/away-nodes.ts";
+import { nodesWith, recordOf, reportOf } from "../../cib/record-access.ts";
+import type { Unfencing } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { namesOf, unfencingLevels } from "../../fencing/device-use.ts";
 import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
@@ -29,10 +32,6 @@ import type { FencingState } from "./fencing-state.ts";
  * No node is unfenced without quorum, because the other side may have fenced this one.
  */
 
-/** The permanent node attribute that records the last unfencing. */
-const RECORD = "#unfenced";
-/** The transient attribute with the node's boot id. */
-const BOOT = "#boot";
 /** Pacemaker's attribute for the time of the unfencing, in seconds. */
 const UNFENCED = "#node-unfenced";
 /** Lists the devices that were added or changed since, and require another unfencing. */
@@ -40,7 +39,6 @@ const CHANGED = "#devices-changed";
 /** Marks a node that no probe would unfence: it has rejoined without a reboot, or the device is new. */
 const STILL_FENCED = "#still-fenced";
 
-const NO_FENCING = "-";
 const DONE = "unfence:";
 
 /** Applies newly read metadata of the fence agents. */
@@ -64,11 +62,9 @@ export function settleUnfencing(
   executor: OrderExecutor,
   fencing: FencingState,
 ): void {
-  const wanted = activeDefinition.wantsUnfencing;
-  if (wanted && executor.attributes()[BOOT] === undefined) {
-    const value = fencing.boot;
-    node.events.add("lrm", { kind: "set-attribute", name: BOOT, value });
-  }
+  const own = activeDefinition.wantsUnfencing && executor.attributes();
+  if (own && reportOf(own, RECORDS.unfencingBootId) === undefined)
+    node.records.enforce(RECORDS.unfencingBootId, fencing.boot, own);
   for (const [runId, target] of fencing.onTarget) {
     if (!node.members().has(target))
       answer(node, fencing, runId, { ok: false, detail: "the node is no longer a member" });
@@ -86,22 +82,21 @@ export function unfencedAttributes(
   if (!activeDefinition.wantsUnfencing) return {};
   // The other manager has unfenced the node. A preview of the take-over would otherwise restart every resource.
   if (node.definition.choices.isObserving) return { [UNFENCED]: "1" };
-  const { attributes = [] } = node.cib;
-  const kept = attributes.find((each) => each.node === name && each.name === RECORD)?.value;
-  const [seconds, ...then] = kept?.split(" ") ?? [];
+  const then = recordOf(node.cib, RECORDS.unfenced, name);
   const now = circumstancesOf(node, status, fencing, name);
   if (now === undefined) return {};
-  const [boot, lastId, ...devices] = now;
-  const isFencedSince = lastId === NO_FENCING ? mayHideFencing(node, name) : lastId !== then[1];
-  if (seconds === undefined || then[0] !== boot || isFencedSince) {
+  const { boot, fencing: lastId, devices } = now;
+  const isFencedSince =
+    lastId === undefined ? mayHideFencing(node, name) : lastId !== then?.fencing;
+  if (then === undefined || then.boot !== boot || isFencedSince) {
     return devices.length > 0 && isStillFenced(node, status, name)
       ? { [STILL_FENCED]: "true" }
       : {};
   }
-  const changed = devices.filter((device) => !then.includes(device));
+  const changed = devices.filter((device) => !then.devices.includes(device));
   const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
   const again = names.length === 0 ? {} : { [CHANGED]: names.join(", ") };
-  return { [UNFENCED]: seconds, ...again };
+  return { [UNFENCED]: then.seconds, ...again };
 }
 
 /** Old records drop out of the history. That includes a fencing whose reversal keeps failing. */
@@ -115,12 +110,12 @@ function mayHideFencing({ cib: { fencing } }: NodeFacts, name: string): boolean 
 
 /** Whether a node without a valid record must be unfenced, even if nothing is to start there. */
 function isStillFenced(node: NodeFacts, status: CollectedStatus, name: string): boolean {
-  const { attributes = [], fencing } = node.cib;
+  const { fencing } = node.cib;
   // While its fencing is open, the node may still have the disk mounted.
   const hasJoined = node.members().has(name) && openFencing(fencing, name) === undefined;
   const isProbed = (status.get(name)?.history.length ?? 0) > 0;
   // The first `on` of a new device reserves the disk, so it must be that of the node that uses it.
-  const isReserved = attributes.some((each) => each.name === RECORD);
+  const isReserved = nodesWith(node.cib, RECORDS.unfenced).length > 0;
   return hasJoined && isProbed && isReserved;
 }
 
@@ -130,15 +125,15 @@ function circumstancesOf(
   status: CollectedStatus,
   fencing: FencingState,
   name: string,
-): readonly string[] | undefined {
-  const boot = status.get(name)?.attributes[BOOT];
+): Omit<Unfencing, "seconds"> | undefined {
+  const boot = reportOf(status.get(name)?.attributes, RECORDS.unfencingBootId);
   if (boot === undefined) return undefined;
-  const lastId = lastFencing(node.cib.fencing, name)?.id ?? NO_FENCING;
+  const lastId = lastFencing(node.cib.fencing, name)?.id;
   const devices = unfencingLevels(withAgentFacts(node, fencing), name).flat();
   const digests = devices.map(({ device }) =>
     digestOfDevice(device, mappedPlug(device, name) ?? name),
   );
-  return [boot, lastId, ...digests];
+  return { boot, fencing: lastId, devices: digests };
 }
 
 /** A digest of the settings that affect unfencing. Passwords are excluded. */
@@ -165,9 +160,8 @@ export function recordUnfenced(
     then(false);
     return;
   }
-  const value = [Math.floor(node.wall() / 1_000), ...circumstances].join(" ");
-  const command = { kind: "set-attribute", node: name, name: RECORD, value } as const;
-  node.events.propose(command, (result) => then(result.ok));
+  const value = { seconds: String(Math.floor(node.wall() / 1_000)), ...circumstances };
+  node.records.propose(RECORDS.unfenced, name, value, (result) => then(result.ok));
 }
 
 // --- Devices that must be called on the target itself.

@@ -1,3 +1,6 @@
+import { isRecorded, recordOf } from "../../cib/record-access.ts";
+import type { OffSamples } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { textHash } from "../../core/text-hash.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
@@ -12,10 +15,7 @@ import type { FencerOutput } from "../../fencing/fence-types.ts";
 import { isSecretName } from "../../model/definition/secret-mask.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
 
-/** The prefix of permanent node attributes, one per device: a digest of its settings, and its last times. */
-const RECORD = "#power-off-ms-";
 const SAMPLES = 5;
 
 /** The time of a device that has not been measured. */
@@ -51,11 +51,10 @@ export function offTime(node: NodeFacts, target: string): OffTime {
  * and so may one that is not verified. Such a time counts only if it is longer than expected.
  */
 export class OffTimes {
-  readonly #writer = new RecordWriter();
   /** When a device reported a node as on, if that was the last answer. */
   readonly #onAt = new Map<string, Instant>();
-  /** Values by node and attribute. A survivor can commit them only after its election. */
-  readonly #unrecorded = new Map<string, { target: string; name: string; value: string }>();
+  /** Values by node and device. A survivor can commit them only after its election. */
+  readonly #unrecorded = new Map<string, { target: string; name: string; value: OffSamples }>();
 
   probed(node: NodeFacts, { target, answers }: Extract<FencerOutput, { kind: "probed" }>): void {
     if (answers.some(({ power }) => power === "off")) this.#onAt.delete(target);
@@ -78,8 +77,8 @@ export class OffTimes {
       const before = samplesOf(node, use);
       const isTypical = wasOn && proofOf(use.device) === "state";
       if (ms <= (isTypical ? 0 : Math.max(0, ...before) || assumedMs(use))) continue;
-      const name = RECORD + use.device.name;
-      const value = [digestOf(use), ...[...before, ms].slice(-SAMPLES)].join(" ");
+      const { name } = use.device;
+      const value = { digest: digestOf(use), samples: [...before, ms].slice(-SAMPLES) };
       this.#unrecorded.set(`${target} ${name}`, { target, name, value });
     }
   }
@@ -87,8 +86,9 @@ export class OffTimes {
   settle(node: ThisNode): void {
     for (const [key, { target, name, value }] of this.#unrecorded) {
       const isDefined = node.definition.nodes.some((each) => each.name === target);
-      if (!isDefined || recorded(node, target, name) === value) this.#unrecorded.delete(key);
-      else if (isDc(node)) this.#writer.write(node, target, name, value);
+      const record = RECORDS.offTimes.of(name);
+      if (!isDefined || isRecorded(node.cib, record, target, value)) this.#unrecorded.delete(key);
+      else if (isDc(node)) node.records.write(record, target, value);
     }
   }
 }
@@ -98,9 +98,9 @@ function usesOf({ definition }: NodeFacts, target: string): DeviceUse[] {
   return uses.filter(({ device }) => isRunnable(device) && !isHeuristic(device));
 }
 
-function samplesOf(node: NodeFacts, use: DeviceUse): Millis[] {
-  const [digest, ...times] = recorded(node, use.target, RECORD + use.device.name)?.split(" ") ?? [];
-  return digest === digestOf(use) ? times.map(Number).filter((ms) => ms > 0) : [];
+function samplesOf(node: NodeFacts, use: DeviceUse): readonly Millis[] {
+  const times = recordOf(node.cib, RECORDS.offTimes.of(use.device.name), use.target);
+  return times?.digest === digestOf(use) ? times.samples : [];
 }
 
 function assumedMs(use: DeviceUse): Millis {

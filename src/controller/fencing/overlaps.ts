@@ -1,38 +1,22 @@
 import { openFencing } from "../../cib/away-nodes.ts";
-import type { WallTime } from "../../core/units.ts";
+import { recordOf } from "../../cib/record-access.ts";
+import type { Overlap } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
-
-/** A permanent node attribute: the fields of an `Overlap`, separated by spaces. */
-const OVERLAP = "#fencing-overlap";
-
-/** A node ran resources that require fencing while it was recorded as off. */
-export interface Overlap {
-  /** The id of the fencing record. */
-  readonly id: string;
-  readonly foundAt: WallTime;
-  /** The fencing cut the node off from storage or the network. It remains valid although the node runs. */
-  readonly isIsolated: boolean;
-  readonly resources: readonly string[];
-}
 
 /** The last overlap of each node. The CIB keeps it until an operator acknowledges it. */
 export class Overlaps {
-  readonly #writer = new RecordWriter();
-  readonly #unrecorded = new Map<string, string>();
+  readonly #unrecorded = new Map<string, Overlap>();
 
   of(node: NodeFacts, name: string): Overlap | undefined {
-    const text = this.#unrecorded.get(name) ?? recorded(node, name, OVERLAP);
-    if (text === undefined) return undefined;
-    const [id = "", at, isIsolated, ...resources] = text.split(" ");
-    return { id, foundAt: Number(at), isIsolated: isIsolated === "true", resources };
+    return this.#unrecorded.get(name) ?? recordOf(node.cib, RECORDS.overlap, name);
   }
 
-  add(name: string, { id, foundAt, isIsolated, resources }: Overlap): void {
-    this.#unrecorded.set(name, [id, Math.round(foundAt), isIsolated, ...resources].join(" "));
+  add(name: string, overlap: Overlap): void {
+    this.#unrecorded.set(name, { ...overlap, foundAt: Math.round(overlap.foundAt) });
   }
 
   /** The overlap that has disproved the node's open fencing record. The node must be fenced again. */
@@ -51,16 +35,16 @@ export class Overlaps {
     for (const { name } of isDc(node) ? node.definition.nodes : []) {
       const isMeant = this.of(node, name)?.resources.some((id) => wanted?.has(id) ?? true);
       if (isMeant && (where ?? name) === name && this.unresolved(node, name) === undefined)
-        this.#writer.write(node, name, OVERLAP, undefined);
+        node.records.write(RECORDS.overlap, name, undefined);
     }
   }
 
   settle(node: ThisNode): void {
-    for (const [name, text] of this.#unrecorded) {
+    for (const [name, overlap] of this.#unrecorded) {
       // A later DC may have found the same overlap.
-      const id = recorded(node, name, OVERLAP)?.split(" ")[0];
-      if (text.startsWith(`${id} `)) this.#unrecorded.delete(name);
-      else if (isDc(node)) this.#writer.write(node, name, OVERLAP, text);
+      if (recordOf(node.cib, RECORDS.overlap, name)?.id === overlap.id)
+        this.#unrecorded.delete(name);
+      else if (isDc(node)) node.records.write(RECORDS.overlap, name, overlap);
     }
   }
 }

@@ -1,3 +1,6 @@
+import { isRecorded, recordOf } from "../../cib/record-access.ts";
+import type { RecordRow } from "../../cib/record-row.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { watchdogWords } from "../../model/cluster/watchdog-finding.ts";
 import { watchdogTimes } from "../../model/cluster/watchdog-times.ts";
 import type { ControlReply } from "../../model/reports/control.ts";
@@ -5,15 +8,9 @@ import type { FencingReport, StatusReport } from "../../model/reports/status-rep
 import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import {
-  recordedWatchdog,
-  WATCHDOG_ATTRIBUTE,
-  watchdogTargets,
-  watchdogWait,
-} from "../settings/fencer-settings.ts";
+import { watchdogTargets, watchdogWait } from "../settings/fencer-settings.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import type { FencingState } from "./fencing-state.ts";
-import { BOOT_ID, WATCHDOG_BUSY } from "./member-records.ts";
 
 /** Tells the watchdog's machine the facts, and publishes its promise. To be called after every step. */
 export function settleOwnWatchdog(
@@ -28,11 +25,11 @@ export function settleOwnWatchdog(
 ): void {
   const { definition } = node;
   const { selfFence, afterDisarming } = fencing;
-  if (definition.choices.fencingEnabled) publish(node, fencing, BOOT_ID, fencing.boot);
+  if (definition.choices.fencingEnabled) publish(node, RECORDS.bootId, fencing.boot);
   const wait = watchdogWait(definition);
   if (wait === 0 && selfFence.state === "off" && selfFence.device === undefined) return;
   const isActive = executor.activeResources().length > 0;
-  const isRecorded = isRecordedAsArmed(node);
+  const isArmed = isRecordedAsArmed(node);
   node.events.add("selfFence", {
     kind: "facts",
     fireMs: watchdogTimes(wait, definition.messaging.advertIntervalMs)?.fireMs,
@@ -44,12 +41,12 @@ export function settleOwnWatchdog(
     // A DC that has heard this node's report relies on the reset.
     servesDc: executor.servesDc || isStuckOutside,
     leavesActive: afterDisarming !== undefined,
-    isRecorded,
+    isRecorded: isArmed,
     havePeersLeft,
   });
-  if (!isRecorded || !isActive) afterDisarming?.shift()?.();
+  if (!isArmed || !isActive) afterDisarming?.shift()?.();
   // The node can neither keep its promise nor withdraw it, so its peers will take over.
-  const isStranded = selfFence.state === "starving" && !selfFence.isCondemned && isRecorded;
+  const isStranded = selfFence.state === "starving" && !selfFence.isCondemned && isArmed;
   const mustStop = isStranded && selfFence.promisedMs === 0;
   if (mustStop && !fencing.stopsForWatchdog) {
     const reason =
@@ -64,24 +61,22 @@ export function publishWatchdog(node: ThisNode, fencing: FencingState): void {
   const { promisedMs, device } = fencing.selfFence;
   if (device === undefined) return;
   const { finding } = device;
-  publish(node, fencing, WATCHDOG_BUSY, finding.code === "BUSY" ? finding.path : undefined);
-  publish(node, fencing, WATCHDOG_ATTRIBUTE, String(promisedMs));
+  publish(node, RECORDS.watchdogBusy, finding.code === "BUSY" ? finding.path : undefined);
+  publish(node, RECORDS.ownWatchdog, promisedMs);
 }
 
-function publish(
+function publish<Value>(
   node: ThisNode,
-  { published }: FencingState,
-  name: string,
-  value: string | undefined,
+  record: RecordRow<Value, "transient">,
+  value: Value | undefined,
 ): void {
-  if (published.get(name) === value) return;
-  published.set(name, value);
-  node.events.add("lrm", { kind: "set-attribute", name, value });
-  node.out.push({ kind: "changed" });
+  if (node.records.publish(record, value)) node.out.push({ kind: "changed" });
 }
 
 function isRecordedAsArmed(node: NodeFacts): boolean {
-  return watchdogWait(node.definition) > 0 && Number(recordedWatchdog(node, node.self)) > 0;
+  return (
+    watchdogWait(node.definition) > 0 && (recordOf(node.cib, RECORDS.watchdog, node.self) ?? 0) > 0
+  );
 }
 
 /** Calls `leave` once no other node relies on the watchdog for resources that stay active here. */
@@ -106,7 +101,7 @@ export function mayStart(node: NodeFacts, executor: OrderExecutor, fencing: Fenc
   if (wait === 0 || watchdogTimes(wait, advertIntervalMs) === undefined) return true;
   const { promisedMs, state } = fencing.selfFence;
   if (promisedMs === undefined || state === "off") return false;
-  if (executor.servesDc) return recordedWatchdog(node, node.self) === String(promisedMs);
+  if (executor.servesDc) return isRecorded(node.cib, RECORDS.watchdog, node.self, promisedMs);
   return promisedMs > 0 || !isRecordedAsArmed(node);
 }
 

@@ -1,11 +1,11 @@
 import { openFencing } from "../../cib/away-nodes.ts";
+import { recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Instant } from "../../core/units.ts";
 import type { FencerOutput } from "../../fencing/fence-types.ts";
 import type { Cib, FencingRecord } from "../../model/cluster/cib.ts";
-import { REBOOT_RECORD } from "../../model/definition/grace-period.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
 import { retryPause } from "./device-checks.ts";
 import { countsAsFenced } from "./fencing-records.ts";
 
@@ -28,7 +28,6 @@ interface Attempts {
  * Success goes into a node attribute: writing the record again could undo its `over`.
  */
 export class UnfinishedReboots {
-  readonly #writer = new RecordWriter();
   /** By the id of the record. */
   #attempts = new Map<string, Attempts>();
   #facts: readonly unknown[] = [];
@@ -47,7 +46,7 @@ export class UnfinishedReboots {
     const attempts = record && this.#attempts.get(record.id);
     if (record === undefined || attempts === undefined) return;
     attempts.dueAt = node.now + retryPause(node.now - attempts.since);
-    if (ok) this.#writer.write(node, target, REBOOT_RECORD, record.id);
+    if (ok) node.records.write(RECORDS.powerRestored, target, record.id);
     else attempts.failure = detail;
     node.out.push({ kind: "changed" });
   }
@@ -93,7 +92,7 @@ export function unfinishedReboot(cib: Cib, target: string): FencingRecord | unde
     .some(
       (each) => each.target === target && (each.action === "off" || each.outcome === "succeeded"),
     );
-  return isSuperseded || recorded({ cib }, target, REBOOT_RECORD) === record.id
+  return isSuperseded || recordOf(cib, RECORDS.powerRestored, target) === record.id
     ? undefined
     : record;
 }

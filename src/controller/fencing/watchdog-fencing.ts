@@ -1,3 +1,5 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../fencing/fence-types.ts";
@@ -12,7 +14,7 @@ import {
 } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { FencingState, WatchdogWait } from "./fencing-state.ts";
-import { BOOT_ID, fencedBoot, recordMembers } from "./member-records.ts";
+import { fencedBoot, recordMembers } from "./member-records.ts";
 
 const ACK = "self-fence:";
 
@@ -22,7 +24,7 @@ export function settleWatchdogs(
   status: CollectedStatus,
   fencing: FencingState,
 ): void {
-  if (isDc(node)) recordMembers(node, status, fencing.memberRecords);
+  if (isDc(node)) recordMembers(node, status);
   const targets = watchdogTargets(node);
   if (targets.join(" ") !== fencing.watchdogTargets) configureFencing(node, fencing);
   fencing.waitsSettledAt = node.now;
@@ -95,7 +97,7 @@ function outcomeOf(
   const { target, incarnation, condemned: isCondemned } = waiting;
   const wait = watchdogWait(node.definition);
   const member = node.members().get(target);
-  const boot = status.get(target)?.attributes[BOOT_ID];
+  const boot = reportOf(status.get(target)?.attributes, RECORDS.bootId);
   waiting.isNew = false;
   if (member === incarnation) waiting.boot = boot ?? waiting.boot;
   // Waiting proves nothing without quorum: the other side may have it and keep feeding its watchdogs.

@@ -1,8 +1,9 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
-import { GRACE_OVER } from "../../model/definition/grace-period.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
@@ -73,7 +74,7 @@ export class Grace {
   waits(node: NodeFacts, status: CollectedStatus): GraceWaits {
     const until = this.ownUntil(node);
     const isOver = (name: string): boolean =>
-      status.get(name)?.attributes[GRACE_OVER] !== undefined;
+      reportOf(status.get(name)?.attributes, RECORDS.graceOver) ?? false;
     const silent = this.silences.all().filter((silence) => {
       return (
         (status.departure(silence.name) ?? "lost") === "lost" &&

@@ -1,3 +1,7 @@
+import { isRecorded } from "../../cib/record-access.ts";
+import type { PowerStamp } from "../../cib/record-codecs.ts";
+import type { RecordRow } from "../../cib/record-row.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import {
   checkInterval,
@@ -7,12 +11,11 @@ import {
   switchesPower,
 } from "../../fencing/device-use.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
-import { configuredGraceMs, POWER_RECORD } from "../../model/definition/grace-period.ts";
+import { configuredGraceMs } from "../../model/definition/grace-period.ts";
 import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
 import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
 
 /** The part of the fencing state that `PowerProof` uses. */
@@ -32,8 +35,7 @@ const TIMEOUT_MS: Millis = 20_000;
 interface Question {
   readonly target: string;
   readonly devices: readonly string[];
-  /** The incarnation of the target and the version of the definition. */
-  readonly stamp: string;
+  readonly stamp: PowerStamp;
 }
 
 /**
@@ -43,7 +45,6 @@ interface Question {
  * An ambiguous "off" and that of a distrusted device prove nothing.
  */
 export class PowerProof {
-  readonly #writer = new RecordWriter();
   /** When each question may be asked again; infinity while it is open. */
   readonly #askAt = new Map<string, Instant>();
   #looked: readonly unknown[] = [];
@@ -69,19 +70,18 @@ export class PowerProof {
     for (const [key, at] of this.#askAt) if (at <= node.now) this.#askAt.delete(key);
     const version = node.cib.definition?.version;
     for (const silence of silent) {
-      const [target, stamp] = [silence.name, `${silence.incarnation}/${version}`];
+      const [target, stamp] = [silence.name, { incarnation: silence.incarnation, version }];
       for (const { record, devices } of powerLevelsOf(node, fencing, target)) {
-        if (recorded(node, target, record) !== stamp) continue;
+        if (!isRecorded(node.cib, record, target, stamp)) continue;
         this.#ask(node, fencing, { target, devices, stamp }, () => {
           silence.isOff = true;
         });
       }
     }
     for (const [target, incarnation] of isDc(node) ? node.members() : []) {
-      const stamp = `${incarnation}/${version}`;
       for (const { record, devices } of powerLevelsOf(node, fencing, target)) {
         if (devices.every((device) => fencing.checks.saidOn(device, target, incarnation))) {
-          this.#writer.write(node, target, record, stamp);
+          node.records.write(record, target, { incarnation, version });
         }
       }
     }
@@ -89,7 +89,7 @@ export class PowerProof {
 
   #ask(node: ThisNode, fencing: PowerDevices, question: Question, onAgreed: () => void): void {
     const { target, devices, stamp } = question;
-    const key = `power ${target} ${stamp} ${node.by?.term} ${devices.join()}`;
+    const key = `power ${target} ${stamp.incarnation}/${stamp.version} ${node.by?.term} ${devices.join()}`;
     const askAt = this.#askAt.get(key);
     if (askAt !== undefined) {
       this.#dueAt = Math.min(this.#dueAt, askAt);
@@ -109,12 +109,12 @@ export class PowerProof {
   }
 }
 
-/** The levels that can prove that a node is off, each with the name of its record. */
+/** The levels that can prove that a node is off, each with its record. */
 function powerLevelsOf(
   node: NodeFacts,
   fencing: PowerDevices,
   target: string,
-): { record: string; devices: string[] }[] {
+): { record: RecordRow<PowerStamp, "node">; devices: string[] }[] {
   const { choices, quorum, policy } = node.definition;
   // Without a grace period, one of two nodes still waits for the other's head start.
   const waits =
@@ -123,7 +123,7 @@ function powerLevelsOf(
   return levelsFor(withAgentFacts(node, fencing), target).flatMap((level, index) => {
     const devices = level.map(({ device }) => device).filter((device) => !isHeuristic(device));
     if (devices.length === 0 || !devices.every(reportsPower)) return [];
-    return { record: `${POWER_RECORD}${index + 1}`, devices: devices.map(({ name }) => name) };
+    return { record: RECORDS.powerOn.of(index + 1), devices: devices.map(({ name }) => name) };
   });
 }
 

@@ -1,11 +1,7 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { warning } from "../../health/warning.ts";
-import {
-  type BootServices,
-  readStartedAtBoot,
-  STARTED_AT_BOOT,
-  startedAtBoot,
-  writeStartedAtBoot,
-} from "../../model/agents/boot-services.ts";
+import { type BootServices, startedAtBoot } from "../../model/agents/boot-services.ts";
 import type { StatusWarning } from "../../model/reports/status-report.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -28,9 +24,7 @@ export function noteBootStarts(node: ThisNode, executor: OrderExecutor, boots: B
   const { definition } = node;
   const isWitness = definition.nodes.find(({ name }) => name === node.self)?.role === "witness";
   const found = isWitness ? [] : startedAtBoot(definition.policy, boots.services);
-  const value = writeStartedAtBoot(found);
-  if (executor.attributes()[STARTED_AT_BOOT] === value) return;
-  node.events.add("lrm", { kind: "set-attribute", name: STARTED_AT_BOOT, value });
+  node.records.enforce(RECORDS.startedAtBoot, found, executor.attributes());
 }
 
 /** One warning for each unit, with all the nodes that start it. */
@@ -43,7 +37,7 @@ export function bootWarnings(
   for (const name of [...node.members().keys()].sort()) {
     const isSelf = name === node.self;
     const attributes = isSelf ? executor.attributes() : status.get(name)?.attributes;
-    for (const { unit, resources } of readStartedAtBoot(attributes?.[STARTED_AT_BOOT])) {
+    for (const { unit, resources } of reportOf(attributes, RECORDS.startedAtBoot) ?? []) {
       const known = units.get(unit) ?? { resources, nodes: [] };
       units.set(unit, { ...known, nodes: [...known.nodes, name] });
     }

@@ -1,15 +1,13 @@
+import { recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Millis } from "../../core/units.ts";
-import type { Share } from "../../model/cluster/peer.ts";
+import { NO_SHARE, type Share } from "../../model/cluster/peer.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { compareShares, plannedShare } from "../settings/fencing-priority.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
-
-/** A permanent node attribute: the priority and the number of its exclusive resources that are not quick. */
-const RECORD = "#fencing-share";
 
 /** The head start of the DC's side, if both sides serve equally. */
 const DC_LEAD_MS: Millis = 300;
@@ -22,7 +20,6 @@ const LIMIT_MS: Millis = 1_200;
 
 /** Commits what each node serves, because only the DC knows that of all nodes. */
 export class ServedShares {
-  readonly #writer = new RecordWriter();
   #facts: readonly unknown[] = [];
 
   settle(node: ThisNode, plan: Plan | undefined): void {
@@ -31,11 +28,11 @@ export class ServedShares {
     const facts = [plan, node.cib];
     if (plan === undefined || !isDc(node) || facts.every((each, i) => each === this.#facts[i]))
       return;
-    if (definition.nodes.some(({ name }) => this.#writer.isOpen(name, RECORD))) return;
+    if (definition.nodes.some(({ name }) => node.records.isOpen(RECORDS.share, name))) return;
     this.#facts = facts;
     for (const name of node.members().keys()) {
-      const { priority, count } = plannedShare(definition, plan, name, quickness(definition).quick);
-      this.#writer.write(node, name, RECORD, count === 0 ? undefined : `${priority} ${count}`);
+      const share = plannedShare(definition, plan, name, quickness(definition).quick);
+      node.records.write(RECORDS.share, name, share);
     }
   }
 }
@@ -65,7 +62,7 @@ export function claimDelay(
 function recordedShare(node: NodeFacts, names: readonly string[]): Share {
   const total = { priority: 0, count: 0 };
   for (const name of names) {
-    const [priority = 0, count = 0] = recorded(node, name, RECORD)?.split(" ").map(Number) ?? [];
+    const { priority, count } = recordOf(node.cib, RECORDS.share, name) ?? NO_SHARE;
     total.priority += priority;
     total.count += count;
   }

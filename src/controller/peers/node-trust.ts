@@ -1,3 +1,5 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { note } from "../../core/note.ts";
 import type { Instant, Millis, WallTime } from "../../core/units.ts";
 import { warning } from "../../health/warning.ts";
@@ -23,9 +25,6 @@ import { FailingDisks } from "./failing-disks.ts";
  * or is fenced. The last two need a remaining trusted node, since nodes with full disks are better
  * than none. An untrusted DC transfers its role.
  */
-
-/** The transient attribute of a node that has been unable to write its state for `DISK_MS`. */
-const DISK = "#disk-trouble";
 
 /** Shorter write failures are left to the operator. */
 const DISK_MS: Millis = 30_000;
@@ -104,8 +103,7 @@ function probeDisk(node: ThisNode, trust: Trust): void {
 }
 
 function setDiskTrouble(node: ThisNode, executor: OrderExecutor, value: string | undefined): void {
-  if (executor.attributes()[DISK] === value) return;
-  node.events.add("lrm", { kind: "set-attribute", name: DISK, value });
+  node.records.enforce(RECORDS.diskTrouble, value, executor.attributes());
 }
 
 /** Schedules an immediate report if the wall clock has jumped. */
@@ -156,7 +154,7 @@ function judge(node: NodeFacts, trust: Trust, status: CollectedStatus): Map<stri
   for (const [name, offsetMs] of clocks(node, trust).off)
     found.set(name, { code: "CLOCK_OFF", offsetMs });
   for (const name of node.members().keys()) {
-    const detail = status.get(name)?.attributes[DISK];
+    const detail = reportOf(status.get(name)?.attributes, RECORDS.diskTrouble);
     if (detail !== undefined) found.set(name, { code: "DISK", detail });
   }
   return found;

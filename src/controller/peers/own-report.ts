@@ -1,3 +1,5 @@
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { note } from "../../core/note.ts";
 import type { Membership } from "../../membership/membership.ts";
 import type { OutsideReport } from "../../model/cluster/peer.ts";
@@ -6,13 +8,6 @@ import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { requiresFencing } from "../fencing/stale-copies.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
-
-/** A transient attribute: no DC has collected this node's status since its daemon started or it became idle. */
-export const UNADMITTED = "#fencing-unadmitted";
-/** A transient attribute: the serial of this node's last report. */
-export const REPORT_SERIAL = "#fencing-report";
-/** A transient attribute that the acting coordinator sets: `idle` or `active`, once its work on the node is done. */
-export const PROBED = "#fencing-probed";
 
 /**
  * What this node advertises about its resources that require fencing, while it is not a member of a quorate view.
@@ -51,10 +46,7 @@ export class OwnReport {
 
   /** Must be called before the DC gets the status, and so before it can give an order. */
   collectedByDc(node: ThisNode): void {
-    if (this.#isPublished) {
-      const changes = [UNADMITTED, PROBED].map((name) => ({ name, value: undefined }));
-      node.events.add("lrm", { kind: "set-attributes", changes });
-    }
+    if (this.#isPublished) node.records.withdraw(RECORDS.unadmitted, RECORDS.probed);
     this.#isPublished = false;
     this.#isAdmitted = true;
     this.mayFenceAsHalf = true;
@@ -69,9 +61,9 @@ export class OwnReport {
       this.mayFenceAsHalf = false;
     if (this.#isAdmitted && node.view?.isWaiting && !executor.servesDc) this.#isAdmitted = false;
     if (this.#isAdmitted) return;
-    if (!this.#isPublished) publish(node, UNADMITTED, "true");
+    node.records.publish(RECORDS.unadmitted, true);
     this.#isPublished = true;
-    const mark = executor.attributes()[PROBED];
+    const mark = reportOf(executor.attributes(), RECORDS.probed);
     if (mark === undefined) return;
     const runs = executor.activeResources().some((each) => requiresFencing(node.definition, each));
     const { state, serial } = this.#report;
@@ -79,7 +71,7 @@ export class OwnReport {
       if (state !== "active") this.#report = { state: "active", serial };
     } else if (state !== "idle" && executor.load() === 0 && !executor.servesDc) {
       this.#report = { state: "idle", serial: serial + 1 };
-      publish(node, REPORT_SERIAL, String(serial + 1));
+      node.records.publish(RECORDS.reportSerial, serial + 1);
       const message =
         "nothing that requires fencing runs here, and none of it starts until this node has joined";
       node.out.push(note("info", "reported-idle", message));
@@ -90,8 +82,4 @@ export class OwnReport {
 /** A waiting node may count a member whose daemon has just restarted, although that member does not count it. */
 function peersAgree({ view, now }: NodeFacts, membership: Membership): boolean {
   return (view?.peers ?? []).every(({ name }) => membership.said(now, name)?.advert.quorate);
-}
-
-function publish(node: ThisNode, name: string, value: string): void {
-  node.events.add("lrm", { kind: "set-attribute", name, value });
 }

@@ -1,3 +1,5 @@
+import { CLUSTER, recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { SeatSupport } from "../../membership/seats.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
@@ -10,18 +12,12 @@ import type { ThisNode } from "../contracts/this-node.ts";
  */
 const LEVEL = { epochs: 4, seats: 5 } as const;
 
-/** A cluster attribute: the nodes that support that protocol level, separated by spaces. */
-function recordName(level: number): string {
-  return `#fencing-level-${level}`;
-}
-
 /**
  * Tracks which protocol level each node follows. A peer's last advertisement decides. For a peer that this daemon
  * has not heard, the records in the CIB do.
  */
 export class PeerReleases {
   readonly #levels = new Map<string, number>();
-  readonly #writing = new Set<number>();
 
   heard(event: PeerEvent): void {
     if (event.kind === "peer-up") this.#levels.set(event.node, event.advert.level ?? 0);
@@ -38,7 +34,7 @@ export class PeerReleases {
     const isCurrent = (name: string): boolean => {
       const heard = this.#levels.get(name);
       if (name === node.self || heard !== undefined) return (heard ?? level) >= level;
-      return recordOf(node, level)?.split(" ").includes(name) ?? false;
+      return recordOf(node.cib, RECORDS.level.of(level), CLUSTER)?.includes(name) ?? false;
     };
     return node.definition.nodes.map(({ name }) => name).filter((name) => !isCurrent(name));
   }
@@ -55,24 +51,15 @@ export class PeerReleases {
     if (!isDc(node) || nodes.length < 2 || node.cib.definition === undefined) return;
     for (const level of Object.values(LEVEL)) {
       const older = this.#below(node, level);
-      const recorded = recordOf(node, level);
-      if (this.#writing.has(level) || (recorded === undefined && older.length > 0)) continue;
-      const value = nodes.flatMap(({ name }) => (older.includes(name) ? [] : name)).join(" ");
-      if (value === recorded) continue;
-      this.#writing.add(level);
-      node.events.propose({ kind: "set-attribute", name: recordName(level), value }, () =>
-        this.#writing.delete(level),
-      );
+      const record = RECORDS.level.of(level);
+      if (recordOf(node.cib, record, CLUSTER) === undefined && older.length > 0) continue;
+      const names = nodes.flatMap(({ name }) => (older.includes(name) ? [] : name));
+      node.records.write(record, CLUSTER, names);
     }
   }
 }
 
 /** Whether all nodes have once run 0.4 or later together. */
 export function hasCompletedUpgrade(cib: Cib): boolean {
-  return recordOf({ cib }, LEVEL.epochs) !== undefined;
-}
-
-function recordOf({ cib }: Pick<NodeFacts, "cib">, level: number): string | undefined {
-  const wanted = recordName(level);
-  return cib.attributes?.find(({ node, name }) => node === undefined && name === wanted)?.value;
+  return recordOf(cib, RECORDS.level.of(LEVEL.epochs), CLUSTER) !== undefined;
 }

@@ -1,3 +1,4 @@
+import { RECORDS } from "../../cib/records.ts";
 import { note } from "../../core/note.ts";
 import {
   type ArbitrationOutput,
@@ -5,7 +6,6 @@ import {
   type Situation,
   type SplitArbitration,
 } from "../../membership/split-arbitration.ts";
-import { reportAttribute } from "../../model/agents/agent-report.ts";
 import type { TieBreakerAsk } from "../../model/cluster/vote-register.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
@@ -125,15 +125,11 @@ function situationOf(node: ThisNode, followed: FollowedDc, store: ReplicatedCib)
   return { split, wanted: undefined };
 }
 
-/** Set while the tie-breaker does not answer this node. The forecast reads it; the planner does not. */
-export const TIE_BREAKER_FAILS = reportAttribute("peer", "#tie-breaker-fails");
-
 export function publishTieBreaker(
   node: ThisNode,
   arbitration: SplitArbitration,
   executor: OrderExecutor,
 ): void {
-  const value = arbitration.report()?.state === "failing" ? "true" : undefined;
-  if (executor.attributes()[TIE_BREAKER_FAILS] === value) return;
-  node.events.add("lrm", { kind: "set-attribute", name: TIE_BREAKER_FAILS, value });
+  const isFailing = arbitration.report()?.state === "failing";
+  node.records.enforce(RECORDS.tieBreakerFails, isFailing, executor.attributes());
 }

@@ -1,7 +1,7 @@
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import { note } from "../../core/note.ts";
 import { earliest, Timers } from "../../core/timers.ts";
 import type { Instant, WallTime } from "../../core/units.ts";
-import { isReportAttribute } from "../../model/agents/agent-report.ts";
 import type { LocalStatus, OperationResult } from "../../model/agents/operation.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
@@ -181,7 +181,9 @@ export class Coordinator {
   acceptDelta(now: Instant, delta: StatusDelta): CoordinatorOutput[] {
     if (this.#by === undefined || !this.status.isMember(delta.node)) return [];
     if (!this.status.acceptDelta(now, delta)) return this.#askOnce(now, delta.node);
-    const attribute = Object.entries(delta.attributes).find(([name]) => !isReportAttribute(name));
+    const attribute = Object.entries(delta.attributes).find(([name]) =>
+      hasTrait("transient", name, "replans"),
+    );
     if (attribute !== undefined) {
       this.#want(attributeReason(delta.node, ...attribute));
       this.#timers.set("dampen", now + DAMPEN_MS);

@@ -1,3 +1,5 @@
+import { CLUSTER, recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { PlannedDrill } from "../../model/definition/drill-result.ts";
@@ -62,20 +64,14 @@ export function tickDrills(node: ThisNode, drills: DrillSchedule): void {
   drills.looked(definition, node.now + (next - seconds) * 1_000);
 }
 
-function attributeOf({ name }: PlannedDrill): string {
-  return `drill-begun-${name}`;
-}
-
 function isBegun(node: NodeFacts, drill: PlannedDrill, now: number, timeZone: string): boolean {
-  const name = attributeOf(drill);
-  const kept = node.cib.attributes?.find((each) => each.node === undefined && each.name === name);
-  const begunAt = Number(kept?.value);
+  const begunAt = recordOf(node.cib, RECORDS.drillBegun.of(drill.name), CLUSTER);
+  if (begunAt === undefined) return false;
   return begunAt <= now && hasHeldSince(drill.schedule, begunAt, now, timeZone);
 }
 
 function begin(node: ThisNode, drill: PlannedDrill, now: number): void {
-  const command = { kind: "set-attribute", name: attributeOf(drill), value: String(now) } as const;
-  node.events.propose(command, (result) => {
+  node.records.propose(RECORDS.drillBegun.of(drill.name), CLUSTER, now, (result) => {
     if (result.ok) node.out.push({ kind: "begin-drill", drill });
   });
 }

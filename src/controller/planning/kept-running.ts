@@ -1,5 +1,7 @@
 import { openFencing } from "../../cib/away-nodes.ts";
-import { KEPT_RECORD, type KeptEntry, keptRecord, keptText } from "../../cib/kept-record.ts";
+import { recordOf, reportOf, textOf } from "../../cib/record-access.ts";
+import type { KeptEntry } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
@@ -9,11 +11,7 @@ import { startOrder } from "../../policy/ordering/start-order.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { RecordWriter } from "../state/node-records.ts";
 import type { Coordinator } from "./coordinator.ts";
-
-/** A transient attribute: the serial of the record that the node's guardian has. */
-const KEPT_KNOWN = "#fencing-kept-known";
 
 /**
  * Lets resources that are unmanaged or in maintenance outlive their daemon. A guardian never leaves a resource
@@ -29,8 +27,6 @@ export class KeptRunning {
   /** The resources that this node's guardian leaves running; undefined until the CIB has caught up. */
   list: readonly string[] | undefined;
   #followed: Cib | undefined;
-  #serial: string | undefined;
-  readonly #writer = new RecordWriter();
   #plan: Plan | undefined;
   #index = 0;
 
@@ -38,13 +34,11 @@ export class KeptRunning {
   follow(node: ThisNode): boolean {
     if (node.cib === this.#followed) return false;
     this.#followed = node.cib;
-    const { serial, entries } = keptRecord(node.cib, node.self);
+    const { serial, entries = [] } = recordOf(node.cib, RECORDS.kept, node.self) ?? {};
     const list = entries.flatMap(({ resource, isReleased }) => (isReleased ? [] : resource));
     const hasChanged = list.join() !== this.list?.join();
     this.list = list;
-    if (serial !== this.#serial)
-      node.events.add("lrm", { kind: "set-attribute", name: KEPT_KNOWN, value: serial });
-    this.#serial = serial;
+    node.records.publish(RECORDS.keptKnown, serial);
     return hasChanged;
   }
 
@@ -57,15 +51,12 @@ export class KeptRunning {
     this.#index = node.cib.index;
     const unmanaged = plan.placements.filter(({ managed }) => !managed);
     for (const { name } of node.definition.nodes) {
-      const text = keptText(nextEntries(node, coordinator, name, unmanaged));
-      if (text === keptText(keptRecord(node.cib, name).entries)) continue;
-      if (this.#writer.isOpen(name, KEPT_RECORD)) this.#plan = undefined;
-      this.#writer.write(
-        node,
-        name,
-        KEPT_RECORD,
-        text === "" ? undefined : `${this.#index} ${text}`,
-      );
+      const serial = String(this.#index);
+      const next = { serial, entries: nextEntries(node, coordinator, name, unmanaged) };
+      const before = { serial, entries: recordOf(node.cib, RECORDS.kept, name)?.entries ?? [] };
+      if (textOf(RECORDS.kept, next) === textOf(RECORDS.kept, before)) continue;
+      if (node.records.isOpen(RECORDS.kept, name)) this.#plan = undefined;
+      node.records.write(RECORDS.kept, name, next);
     }
   }
 }
@@ -76,7 +67,7 @@ function nextEntries(
   name: string,
   unmanaged: readonly Placement[],
 ): readonly KeptEntry[] {
-  const { serial, entries } = keptRecord(node.cib, name);
+  const { serial, entries = [] } = recordOf(node.cib, RECORDS.kept, name) ?? {};
   if (entries.length === 0 && unmanaged.length === 0) return entries;
   if (!node.members().has(name))
     return openFencing(node.cib.fencing, name) === undefined ? entries : [];
@@ -84,7 +75,7 @@ function nextEntries(
   if (status === undefined) return entries;
   const kept = entries.filter(({ isReleased }) => !isReleased);
   const next = new Map<string, KeptEntry>();
-  for (const entry of status.attributes[KEPT_KNOWN] === serial ? kept : entries) {
+  for (const entry of reportOf(status.attributes, RECORDS.keptKnown) === serial ? kept : entries) {
     const isUnknown = !coordinator.settled && !isProbed(status, entry.resource);
     next.set(entry.resource, isUnknown ? entry : { ...entry, isReleased: true });
   }

@@ -1,5 +1,5 @@
-import { keptRecord } from "../../cib/kept-record.ts";
-import type { Cib } from "../../model/cluster/cib.ts";
+import { isRecorded, recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
@@ -7,7 +7,7 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "./coordinator.ts";
 import { staysActive } from "./stays-active.ts";
 
-/**
+/*
  * Resources that must not be stopped (unmanaged or in maintenance) keep running when their node leaves. If the
  * other nodes are already gone, there is no quorum to record that, and the first nodes to restart would start a
  * second copy.
@@ -18,7 +18,6 @@ import { staysActive } from "./stays-active.ts";
  *
  * With fencing, a node that has not been seen since startup is fenced instead.
  */
-const NOTED = "#left-active";
 
 /** Updates the attributes of the remaining members if the departure of `leaver` ends the quorum. */
 export function noteAhead(node: ThisNode, coordinator: Coordinator, leaver: string): void {
@@ -73,29 +72,13 @@ export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
 
 /** The resources recorded in advance for a node that has not been heard since, here or for its guardian. */
 export function notedAhead(node: NodeFacts, name: string): readonly LeftActive[] {
-  const ahead = read(noted(node.cib.attributes, name));
+  const ahead = recordOf(node.cib, RECORDS.leftActive, name) ?? [];
   const known = new Set(ahead.flatMap(({ resource }) => [resource, resourceIdOf(resource)]));
-  return [
-    ...ahead,
-    ...keptRecord(node.cib, name).entries.filter(({ resource }) => !known.has(resource)),
-  ];
+  const kept = recordOf(node.cib, RECORDS.kept, name)?.entries ?? [];
+  return [...ahead, ...kept.filter(({ resource }) => !known.has(resource))];
 }
 
 function keep(node: ThisNode, name: string, active: readonly LeftActive[]): void {
-  const text = active.map(({ resource, role }) => `${resource}=${role}`).join(" ");
-  const value = text === "" ? undefined : text;
-  if (noted(node.cib.attributes, name) === value) return;
-  const change = { node: name, name: NOTED, ...(value === undefined ? {} : { value }) };
-  node.events.propose({ kind: "set-attribute", ...change }, () => undefined);
-}
-
-function noted(attributes: Cib["attributes"], node: string) {
-  return attributes?.find((each) => each.node === node && each.name === NOTED)?.value;
-}
-
-function read(text: string | undefined): LeftActive[] {
-  return (text ?? "").split(" ").flatMap((each) => {
-    const [resource, role] = each.split("=");
-    return resource && role ? [{ resource, role: role as LeftActive["role"] }] : [];
-  });
+  if (!isRecorded(node.cib, RECORDS.leftActive, name, active))
+    node.records.propose(RECORDS.leftActive, name, active);
 }

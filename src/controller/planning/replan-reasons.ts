@@ -1,3 +1,4 @@
+import { RECORDS } from "../../cib/records.ts";
 import type { WallTime } from "../../core/units.ts";
 import { readTrace, tracedResource } from "../../model/cluster/agent-trace.ts";
 import type { Cib, CibCommand, DefinitionVersion } from "../../model/cluster/cib.ts";
@@ -9,7 +10,7 @@ import { type LoggedFact, loggedFact, ticketWords } from "../../model/text/timel
 
 /** Describes a changed attribute, or a deleted one (null). A fail count is described as a failure. */
 export function attributeReason(node: string, name: string, value: string | null): string {
-  if (name.startsWith("retry-")) return `retrying failed resources on ${node}`;
+  if (name.startsWith(RECORDS.retry.prefix)) return `retrying failed resources on ${node}`;
   const failure = /^(?:fail-count|last-failure)-(.+)#(\w+)_\d+$/.exec(name);
   if (failure === null) return `${name} of ${node} changed`;
   const [, resource, operation] = failure;

@@ -1,5 +1,6 @@
-import { clusterAttribute } from "../../cib/block-records.ts";
-import { currentSites, formatSites, LAST_SITES_RECORD, lastSites } from "../../cib/last-sites.ts";
+import { currentSites, lastSites } from "../../cib/last-sites.ts";
+import { CLUSTER, isRecorded } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
@@ -16,11 +17,8 @@ export class SiteMemory {
     this.#seen = plan;
     const { nodes } = node.definition;
     const hasSites = nodes[0]?.site !== undefined;
-    const value = hasSites
-      ? formatSites(currentSites(nodes, plan, lastSites(node.cib)))
-      : undefined;
-    if (value === clusterAttribute(node.cib, LAST_SITES_RECORD)) return;
-    const change = { name: LAST_SITES_RECORD, ...(value !== undefined && { value }) };
-    node.events.propose({ kind: "set-attribute", ...change }, () => undefined);
+    const sites = hasSites ? currentSites(nodes, plan, lastSites(node.cib)) : undefined;
+    if (!isRecorded(node.cib, RECORDS.lastSites, CLUSTER, sites))
+      node.records.propose(RECORDS.lastSites, CLUSTER, sites);
   }
 }

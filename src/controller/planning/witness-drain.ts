@@ -1,21 +1,18 @@
-import { DRAINING_RECORD, drainingWitnesses } from "../../cib/draining-witnesses.ts";
+import { drainingWitnesses } from "../../cib/draining-witnesses.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { possiblyActive } from "../../model/agents/possibly-active.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { RecordWriter } from "../state/node-records.ts";
 import type { Coordinator } from "./coordinator.ts";
 import { leftActiveOn } from "./left-active.ts";
 
 /** Ends the draining of a new witness once nothing can be active there. */
 export class WitnessDrain {
-  readonly #records = new RecordWriter();
-
   /** To be called after every step. */
   reconcile(node: ThisNode, coordinator: Coordinator): void {
     if (!isDc(node) || !coordinator.settled) return;
     for (const name of drainingWitnesses(node.cib, node.definition)) {
-      if (isDrained(node, coordinator, name))
-        this.#records.write(node, name, DRAINING_RECORD, undefined);
+      if (isDrained(node, coordinator, name)) node.records.write(RECORDS.draining, name, false);
     }
   }
 }

@@ -1,5 +1,6 @@
+import { RECORD_PREFIX } from "../../cib/agent-records.ts";
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import type { ResourceTraits } from "../../config/rename/resource-likeness.ts";
-import { RECORD_PREFIX } from "../../model/agents/agent-record.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 
 /** A record or permanent attribute whose name is `prefix + resource + suffix`. */
@@ -18,7 +19,8 @@ export function ownedAttributes(cib: Cib, resources: Iterable<ResourceTraits>): 
     .sort((a, b) => b.id.length - a.id.length);
   return [...new Set(cib.attributes?.map(({ name }) => name))].flatMap((name) => {
     const isRecord = name.startsWith(RECORD_PREFIX);
-    if (!isRecord && /^(#|paceline-)/.test(name)) return [];
+    if (!hasTrait("permanent", name, "requested")) return [];
+    if (!isRecord && name.startsWith("paceline-")) return [];
     const start = isRecord ? RECORD_PREFIX.length : 0;
     const found = ownerOf(name.slice(start).replace(/(\/.*|:\d+)$/, ""), isRecord, primitives);
     if (found === undefined) return [];

@@ -1,10 +1,9 @@
-import { outdatedMarkOf } from "../../cib/agent-records.ts";
+import { outdatedMarkOf, RECORD_PREFIX } from "../../cib/agent-records.ts";
 import { isOverrideOf } from "../../cib/carried-state.ts";
 import { findRenames } from "../../config/rename/find-renames.ts";
 import { diffWithRenames } from "../../config/rename/rename-diff.ts";
 import { resourceTraits } from "../../config/rename/resource-likeness.ts";
 import { compilePattern } from "../../core/posix-pattern.ts";
-import { RECORD_PREFIX } from "../../model/agents/agent-record.ts";
 import type { CarryOver, Forward, NameChange } from "../../model/cluster/carry-over.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";

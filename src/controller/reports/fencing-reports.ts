@@ -1,4 +1,6 @@
 import { openFencing } from "../../cib/away-nodes.ts";
+import { recordOf, reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Millis } from "../../core/units.ts";
 import { levelsFor, proofOf, switchesPower } from "../../fencing/device-use.ts";
 import { warning } from "../../health/warning.ts";
@@ -10,16 +12,10 @@ import { heldBackText } from "../../model/text/status-words.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
 import type { FencingState } from "../fencing/fencing-state.ts";
-import { WATCHDOG_BUSY } from "../fencing/member-records.ts";
 import { watchdogReport } from "../fencing/own-watchdog.ts";
 import { overlapWarnings } from "../fencing/returned-nodes.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
-import {
-  recordedWatchdog,
-  watchdogTargets,
-  watchdogWait,
-  withAgentFacts,
-} from "../settings/fencer-settings.ts";
+import { watchdogTargets, watchdogWait, withAgentFacts } from "../settings/fencer-settings.ts";
 import { fencingLimit } from "../settings/fencing-limit.ts";
 import { reasonNotToFence } from "../settings/fencing-priority.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -132,11 +128,15 @@ function unguarded(node: NodeFacts, status: CollectedStatus): StatusWarning[] {
   const counted = watchdogTargets(node);
   const nodes = definition.nodes.flatMap(({ name, role }) => {
     const isKnown =
-      role === "full" && node.members().has(name) && recordedWatchdog(node, name) !== undefined;
+      role === "full" &&
+      node.members().has(name) &&
+      recordOf(node.cib, RECORDS.watchdog, name) !== undefined;
     const isCovered = counted.includes(name) || levelsFor(definition.fencing, name).length > 0;
     return isKnown && !isCovered ? name : [];
   });
-  const busy = nodes.filter((name) => status.get(name)?.attributes[WATCHDOG_BUSY] !== undefined);
+  const busy = nodes.filter(
+    (name) => reportOf(status.get(name)?.attributes, RECORDS.watchdogBusy) !== undefined,
+  );
   const values = { nodes, ...(busy.length > 0 && { busy }) };
   return nodes.length === 0 ? [] : [warning("WATCHDOG_UNPROVEN", values)];
 }

@@ -1,6 +1,5 @@
-import { BLOCKS_RECORD, HAVE_RUN_RECORD } from "../../cib/block-records.ts";
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import { storedName } from "../../cib/carried-state.ts";
-import { RECORD_PREFIX } from "../../model/agents/agent-record.ts";
 import type { AttributeRecord, CibCommand } from "../../model/cluster/cib.ts";
 import type {
   AttributeAnswer,
@@ -72,7 +71,7 @@ function refuse(request: AttributeRequest): ControlFailure | undefined {
     return fail("BAD_REQUEST", "an attribute name must have 1 to 255 printable characters");
   }
   // Records may hold passwords or their digests, and read-only clients may read attributes.
-  if (name.startsWith(RECORD_PREFIX) || name === HAVE_RUN_RECORD || name === BLOCKS_RECORD)
+  if (hasTrait("permanent", name, "reserved"))
     return fail("BAD_REQUEST", `the name ${name} is reserved`);
   if (value.length > VALUE_MAX) return fail("BAD_REQUEST", `the value of ${name} is too long`);
   return request.action === "set" && request.value === undefined

@@ -3,12 +3,9 @@ import {
   markCurrent,
   outdatedRecords,
   presentRecordName,
+  setAgentRecord,
 } from "../../cib/agent-records.ts";
-import {
-  RECORD_PREFIX,
-  type RecordAnswer,
-  type RecordRequest,
-} from "../../model/agents/agent-record.ts";
+import type { RecordAnswer, RecordRequest } from "../../model/agents/agent-record.ts";
 import type { CibCommand } from "../../model/cluster/cib.ts";
 import type { ControlReply } from "../../model/reports/control.ts";
 import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
@@ -99,10 +96,7 @@ export class RecordRequests {
             `after a forced takeover or recovery, the record ${name} may be outdated`,
           ),
         );
-      } else {
-        const change = { name: RECORD_PREFIX + name, ...(value === "" ? {} : { value }) };
-        this.#commit(swap, { kind: "set-attribute", ...change }, succeed);
-      }
+      } else this.#commit(swap, setAgentRecord(name, value), succeed);
     });
   }
 

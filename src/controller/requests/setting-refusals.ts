@@ -1,4 +1,6 @@
 import { openFencing } from "../../cib/away-nodes.ts";
+import { reportOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import {
   isQuorum,
   nextVoterStep,
@@ -16,7 +18,7 @@ import { stoppedRefusal } from "../../model/text/stopped-refusal.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { fail } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { isUsedByAll, MOVED_ADDRESSES } from "../definition/offline-settings.ts";
+import { isUsedByAll } from "../definition/offline-settings.ts";
 import type { LinkTable } from "../peers/link-table.ts";
 import { watchdogTargets } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -65,7 +67,7 @@ function refuseAddresses(
   const running = node.definition.nodes.flatMap(({ name, addresses }) => {
     const wanted = next.nodes.find((each) => each.name === name)?.addresses;
     if (wanted === undefined || !node.members().has(name)) return [];
-    const used = status.get(name)?.attributes[MOVED_ADDRESSES]?.split(" ") ?? addresses;
+    const used = reportOf(status.get(name)?.attributes, RECORDS.movedAddresses) ?? addresses;
     const isKept = (link: number): boolean =>
       [used, addresses].some((known) => isSameIp(known[link], wanted[link]));
     const kept = [...used.keys()].filter(isKept);

@@ -1,5 +1,6 @@
+import { recordOrder, reportsOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
-import { RETRY_PREFIX, RETRY_VALUE } from "../../model/agents/internal-attributes.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { BACK_OFF_RESET_MS, type RetryMemory } from "./retry-schedule.ts";
 
@@ -10,8 +11,10 @@ interface NotedTry extends RetryMemory {
 
 /** The order that records a retry. */
 export function writeMemory(name: string, round: number, wall: WallTime) {
-  const value = `${Math.min(round, 9_999)} ${wall}`;
-  return { kind: "set-attribute", name: RETRY_PREFIX + name, value } as const;
+  return {
+    kind: "set-attribute",
+    ...recordOrder(RECORDS.retry.of(name), { round, at: wall }),
+  } as const;
 }
 
 /** The latest retry of a resource that any node has recorded. */
@@ -20,7 +23,9 @@ export function latestMemory(
   name: string,
   wall: WallTime,
 ): RetryMemory | undefined {
-  const noted = notedTries(statuses, wall).filter((each) => each.name === RETRY_PREFIX + name);
+  const noted = notedTries(statuses, wall).filter(
+    (each) => each.name === RECORDS.retry.of(name).name,
+  );
   return noted.sort((a, b) => a.ageMs - b.ageMs)[0];
 }
 
@@ -31,12 +36,10 @@ export function outdatedMemories(statuses: CollectedStatus, wall: WallTime): Not
 
 function notedTries(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
   return statuses.memberNames().flatMap((node) =>
-    Object.entries(statuses.get(node)?.attributes ?? {}).flatMap(([name, value]) => {
-      const found = name.startsWith(RETRY_PREFIX) ? RETRY_VALUE.exec(value) : null;
-      if (found === null) return [];
+    reportsOf(statuses.get(node)?.attributes, RECORDS.retry).map(([key, { round, at }]) => {
       // The clocks of two DCs may differ.
-      const ageMs: Millis = Math.max(0, wall - Number(found[2]));
-      return [{ node, name, round: Number(found[1]), ageMs }];
+      const ageMs: Millis = Math.max(0, wall - at);
+      return { node, name: RECORDS.retry.of(key).name, round, ageMs };
     }),
   );
 }

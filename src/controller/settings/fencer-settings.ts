@@ -1,3 +1,5 @@
+import { recordOf } from "../../cib/record-access.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { watchdogWaitIn } from "../../config/checks/watchdog-checks.ts";
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
@@ -24,9 +26,6 @@ interface FencerSetup extends KnownFenceAgents {
   watchdogTargets: string;
 }
 
-/** The node attribute with the watchdog timeout in milliseconds; 0 if the node has no watchdog. */
-export const WATCHDOG_ATTRIBUTE = "#watchdog";
-
 /** The name of the pseudo-device that waits for a node's own watchdog. */
 export const WATCHDOG = "watchdog";
 
@@ -46,13 +45,8 @@ export function watchdogTargets(node: NodeFacts): string[] {
   const left = (node.cib.departures ?? []).flatMap((each) => (each.active ? each.node : []));
   const names = definition.nodes.map((each) => each.name).filter((name) => !left.includes(name));
   return names.filter((name) =>
-    isProven(Number(recordedWatchdog(node, name) ?? 0), wait, advertIntervalMs),
+    isProven(recordOf(node.cib, RECORDS.watchdog, name) ?? 0, wait, advertIntervalMs),
   );
-}
-
-export function recordedWatchdog(node: NodeFacts, name: string): string | undefined {
-  const { attributes = [] } = node.cib;
-  return attributes.find((each) => each.node === name && each.name === WATCHDOG_ATTRIBUTE)?.value;
 }
 
 /** The fencing settings with the watchdog as the last level of every node that has one. */

@@ -1,6 +1,7 @@
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import { Timers } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
-import { isReportAttribute, optionAttribute } from "../../model/agents/agent-report.ts";
+import { optionAttribute } from "../../model/agents/agent-report.ts";
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -53,7 +54,7 @@ export class HeldAttributes {
   forPlanner(node: string, attributes: Attributes): Map<string, string> {
     const entries = [...Object.entries(attributes), ...(this.#held.get(node) ?? [])];
     const isHidden = (name: string): boolean =>
-      isReportAttribute(name) || optionAttribute("private", name) in attributes;
+      !hasTrait("transient", name, "rules") || optionAttribute("private", name) in attributes;
     return new Map(entries.filter(([name]) => !isHidden(name)));
   }
 }

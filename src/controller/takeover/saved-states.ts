@@ -1,4 +1,6 @@
-import { has, isText, listOf } from "../../core/json-fields.ts";
+import { recordOf, recordsOf, reportOf } from "../../cib/record-access.ts";
+import type { Notice } from "../../cib/record-codecs.ts";
+import { RECORDS } from "../../cib/records.ts";
 import { note } from "../../core/note.ts";
 import { warning } from "../../health/warning.ts";
 import { savedStateDirectory } from "../../model/cluster/saved-state.ts";
@@ -8,24 +10,9 @@ import { fail, notQuorate, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { RecordWriter, recorded } from "../state/node-records.ts";
-
-/** A transient attribute: a node's notices as JSON. */
-const NOTICES = "#fencing-set-aside";
-/** The prefix of permanent node attributes: one notice each, or `ACKNOWLEDGED`. */
-const RECORD = "#fencing-set-aside-";
-const ACKNOWLEDGED = "acknowledged";
 
 /** The files contain the rest. */
 const CHANGES_SHOWN = 8;
-
-interface Notice {
-  readonly id: string;
-  readonly directory: string;
-  readonly changes: readonly string[];
-}
-
-const areNotices = listOf(has({ id: isText, directory: isText, changes: listOf(isText) }));
 
 /**
  * Reports the states that nodes saved when they yielded, until an operator acknowledges them. A node
@@ -33,7 +20,6 @@ const areNotices = listOf(has({ id: isText, directory: isText, changes: listOf(i
  */
 export class SavedStates {
   readonly #stateDir: string;
-  readonly #writer = new RecordWriter();
   readonly #published = new Map<number, Notice>();
 
   constructor(stateDir: string) {
@@ -43,7 +29,7 @@ export class SavedStates {
   settle(node: ThisNode, store: ReplicatedCib, status: CollectedStatus): void {
     for (const state of store.savedStates) {
       const { id, changes } = state;
-      if (recorded(node, node.self, RECORD + id) === ACKNOWLEDGED) {
+      if (recordOf(node.cib, RECORDS.setAside.of(id), node.self) === "acknowledged") {
         store.forgetSavedState(id);
         this.#published.delete(id);
         this.#publish(node);
@@ -61,40 +47,27 @@ export class SavedStates {
     }
     for (const name of isDc(node) ? node.members().keys() : []) {
       for (const notice of unrecorded(node, status, name)) {
-        this.#writer.write(node, name, RECORD + notice.id, JSON.stringify([notice]));
+        node.records.write(RECORDS.setAside.of(notice.id), name, [notice]);
       }
     }
   }
 
   #publish(node: ThisNode): void {
-    const notices = [...this.#published.values()];
-    const value = notices.length === 0 ? undefined : JSON.stringify(notices);
-    node.events.add("lrm", { kind: "set-attribute", name: NOTICES, value });
-  }
-}
-
-function parseNotices(text: string | undefined): Notice[] {
-  if (text === undefined || text === ACKNOWLEDGED) return [];
-  try {
-    const parsed: unknown = JSON.parse(text);
-    return areNotices(parsed) ? (parsed as Notice[]) : [];
-  } catch {
-    // Any agent can set an attribute.
-    return [];
+    node.records.publish(RECORDS.ownSetAside, [...this.#published.values()]);
   }
 }
 
 function unrecorded(node: NodeFacts, status: CollectedStatus, name: string): Notice[] {
-  const notices = parseNotices(status.get(name)?.attributes[NOTICES]);
-  return notices.filter(({ id }) => recorded(node, name, RECORD + id) === undefined);
+  const notices = reportOf(status.get(name)?.attributes, RECORDS.ownSetAside) ?? [];
+  return notices.filter(
+    ({ id }) => recordOf(node.cib, RECORDS.setAside.of(id), name) === undefined,
+  );
 }
 
 function openNotices(node: NodeFacts, status: CollectedStatus, name: string): Notice[] {
-  const records = (node.cib.attributes ?? []).filter(
-    (each) => each.node === name && each.name.startsWith(RECORD),
-  );
+  const records = [...recordsOf(node.cib, RECORDS.setAside, name).values()];
   return [
-    ...records.flatMap(({ value }) => parseNotices(value)),
+    ...records.flatMap((each) => (each === "acknowledged" ? [] : each)),
     ...unrecorded(node, status, name),
   ];
 }
@@ -124,9 +97,8 @@ export function acknowledgeState(
       respond(ok({ node: name, directories: notices.map(({ directory }) => directory) }));
       return;
     }
-    node.events.propose(
-      { kind: "set-attribute", node: name, name: RECORD + notice.id, value: ACKNOWLEDGED },
-      (result) => (result.ok ? acknowledge(rest) : respond(fail(result.code, result.message))),
+    node.records.propose(RECORDS.setAside.of(notice.id), name, "acknowledged", (result) =>
+      result.ok ? acknowledge(rest) : respond(fail(result.code, result.message)),
     );
   };
   if (!isDc(node)) respond(notQuorate());

@@ -1,7 +1,5 @@
+import { hasTrait } from "../../cib/attribute-traits.ts";
 import type { NodeBelief } from "../../controller/node.ts";
-import { isReportAttribute } from "../../model/agents/agent-report.ts";
-import { troubleAttribute } from "../../model/definition/alert-selection.ts";
-import { isGraceAttribute } from "../../model/definition/grace-period.ts";
 
 export interface AttributeSnapshot extends Pick<NodeBelief, "cib" | "isCibCurrent"> {
   readonly transient: Readonly<Record<string, string>>;
@@ -30,20 +28,15 @@ export class ChangedAttributes {
     const before = this.#valuesIn(last.isCibCurrent ? last : { ...last, cib: snapshot.cib });
     const now = this.#valuesIn(snapshot);
     return [...new Set([...before.keys(), ...now.keys()])]
-      .filter((name) => !isBookkeeping(name) && !isReportAttribute(name))
       .map((name) => [name, now.get(name) ?? ""] as const)
       .filter(([name, value]) => value !== (before.get(name) ?? ""));
   }
 
   #valuesIn({ cib, transient }: AttributeSnapshot): ReadonlyMap<string, string> {
     const kept = (cib.attributes ?? []).flatMap(({ node, name, value }) =>
-      node === this.#self ? [[name, value] as const] : [],
+      node === this.#self && hasTrait("permanent", name, "alerts") ? [[name, value] as const] : [],
     );
-    return new Map([...kept, ...Object.entries(transient)]);
+    const own = Object.entries(transient).filter(([name]) => hasTrait("transient", name, "alerts"));
+    return new Map([...kept, ...own]);
   }
-}
-
-/** An alert about a failing alert would fail in turn, without end. */
-function isBookkeeping(name: string): boolean {
-  return isGraceAttribute(name) || name.startsWith(troubleAttribute(""));
 }

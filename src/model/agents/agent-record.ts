@@ -26,6 +26,3 @@ export interface RecordAnswer {
     readonly value: string;
   }[];
 }
-
-/** Records are stored as cluster attributes with this prefix, which every release replicates. */
-export const RECORD_PREFIX = "paceline-record-";

@@ -26,8 +26,8 @@ export function writeStartedAtBoot(found: readonly StartedAtBoot[]): string | un
   return words.length === 0 ? undefined : words.join(" ");
 }
 
-export function readStartedAtBoot(text: string | undefined): StartedAtBoot[] {
-  return (text ?? "").split(" ").flatMap((each) => {
+export function readStartedAtBoot(text: string): StartedAtBoot[] {
+  return text.split(" ").flatMap((each) => {
     const [unit, resources] = each.split("=");
     return !unit || !resources ? [] : [{ unit, resources: resources.split(",") }];
   });

@@ -22,18 +22,6 @@ export function readBlock(text: string): StopBlock {
   return { id, cause: cause.join(" ") };
 }
 
-/** The blocks in a node's status. */
-export function reportedBlocks(
-  attributes: Readonly<Record<string, string>>,
-): (StopBlock & { readonly instance: string })[] {
-  return Object.keys(attributes)
-    .filter((name) => name.startsWith(BLOCK_PREFIX))
-    .map((name) => {
-      const [id = "", ...cause] = attributes[name]!.split(" ");
-      return { instance: name.slice(BLOCK_PREFIX.length), id, cause: cause.join(" ") };
-    });
-}
-
 export function confirmStoppedCommand(resource: string): string {
   return `paceline resource confirm-stopped ${resource}`;
 }

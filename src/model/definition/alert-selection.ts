@@ -26,8 +26,3 @@ export function isAbout(settings: AlertSettings, subject: string, attribute?: st
   if (attribute === undefined) return true;
   return alertListOption(settings, "attributes", [attribute]).includes(attribute);
 }
-
-/** The transient node attribute that says why an alert is not delivered from that node. */
-export function troubleAttribute(alert: string): string {
-  return `#alert-${alert}`;
-}

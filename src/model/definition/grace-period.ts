@@ -5,22 +5,6 @@ import { propertyOf } from "./property-values.ts";
 
 export const GRACE_PERIOD = "grace-period";
 
-/** A permanent node attribute: the grace period that the node is known to have in force. */
-export const GRACE_RECORD = "#grace-period";
-/** The prefix of permanent node attributes, one per topology level whose devices have said "on". */
-export const POWER_RECORD = "#power-on-";
-/** The prefix of permanent node attributes, one per device that has said "off" while the node ran. */
-export const DISTRUST_RECORD = "#power-distrusted-";
-/** A permanent node attribute: the id of the last fencing after which the power was given back. */
-export const REBOOT_RECORD = "#power-restored";
-/** A transient attribute by which a member without quorum tells the acting DC that its grace period is over. */
-export const GRACE_OVER = "#grace-over";
-
-/** These attributes are bookkeeping: they are not for rules or alerts. */
-export function isGraceAttribute(name: string): boolean {
-  return name === GRACE_RECORD || name === GRACE_OVER || /^#(power|fencing)-/.test(name);
-}
-
 /** How long a node may be silent before it is lost. */
 export function configuredGraceMs(policy: PolicyDefinition): Millis {
   return propertyOf(policy, GRACE_PERIOD);

@@ -28,8 +28,3 @@ export function stoppedValue({ messaging }: Definition, path: StoppedPath): stri
 export function changedStoppedPaths(before: Definition, after: Definition): StoppedPath[] {
   return STOPPED_PATHS.filter((path) => stoppedValue(before, path) !== stoppedValue(after, path));
 }
-
-/** The transient attribute of a node whose daemon uses another value than the definition has. */
-export function offlineAttribute(path: StoppedPath): string {
-  return `#offline-${path}`;
-}
