@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { expect, test } from "vitest";
+import { RECORDS } from "../src/cib/records.ts";
 
 /** The rules on layers and purity that the linter does not check. */
 const ROOT = resolve(import.meta.dirname, "..");
@@ -278,6 +279,52 @@ test("what all parts share keeps no state of any of them", () => {
     /^import \{[^}]*\} from "(\.\/(?!contracts\/)\w+\/[^"]+)"/gm,
   );
   expect([...values].map(([, target]) => target)).toEqual([]);
+});
+
+const CODE = SOURCES.map((file) => ({
+  file: relative(join(ROOT, "src"), file),
+  code: withoutComments(readFileSync(file, "utf8")),
+}));
+
+function sourcesWhere(isMeant: (code: string) => boolean): string[] {
+  return CODE.flatMap(({ file, code }) => (isMeant(code) ? file : [])).sort();
+}
+
+test("the name of a record is written in one file", () => {
+  const names = Object.values(RECORDS).map((row) => ("name" in row ? row.name : row.prefix));
+  const repeated = names
+    .map((name) => name.replace(/^.*#/, "#"))
+    .map((name) => new RegExp(`["\`]${name}["$]`))
+    .map((literal) => sourcesWhere((code) => literal.test(code)))
+    .filter((files) => files.length > 1);
+  expect(repeated).toEqual([]);
+});
+
+/** These names are never stored: the DC adds them to the planner's input, except for the suffix `#stop`. */
+const NOT_RECORDS = /"#(node-unfenced|devices-changed|still-fenced|untrusted|stale-copies|stop)"/g;
+
+test("no record is declared outside the table", () => {
+  const files = sourcesWhere((code) => /["`]#[a-z]/.test(code.replace(NOT_RECORDS, "")));
+  expect(files.filter((file) => /^(cib|controller|daemon|lrm)\//.test(file))).toEqual([
+    "cib/records.ts",
+  ]);
+});
+
+test("only the writer proposes records, and only requests set other permanent attributes", () => {
+  const setting = sourcesWhere(
+    (code) => /kind: "set-attribute",/.test(code) && /\bpropose\(|\bCibCommand\b/.test(code),
+  );
+  expect(setting).toEqual([
+    "cib/record-access.ts",
+    "controller/contracts/record-writer.ts",
+    // This one ends the traces that operators have requested.
+    "controller/host/agent-tracing.ts",
+    "controller/requests/attribute-requests.ts",
+  ]);
+  const encoding = sourcesWhere((code) => /\brecordCommand\(|\bcodec\.(read|write)\(/.test(code));
+  expect(encoding.filter((file) => !file.startsWith("cib/"))).toEqual([
+    "controller/contracts/record-writer.ts",
+  ]);
 });
 
 test("nothing is marked unfinished", () => {
