@@ -4,7 +4,7 @@ import type { ActiveDefinition } from "./definition/active-definition.ts";
 import type { DefinitionNews } from "./definition/definition-gossip.ts";
 import type { ReplicatedCib, ReplicatedCibOutput } from "./definition/replicated-cib.ts";
 import type { Leadership } from "./leadership/node-leadership.ts";
-import { noteWriteFailure, type Trust } from "./peers/node-trust.ts";
+import type { Trust } from "./peers/node-trust.ts";
 
 /** Handles a failed write. This node takes no part in decisions until it can write again. */
 export function storeFailed(node: ThisNode, trust: Trust, message: string): void {
@@ -13,7 +13,7 @@ export function storeFailed(node: ThisNode, trust: Trust, message: string): void
       hint: "free space or repair the file system: this node takes no part in decisions until it can write",
     }),
   );
-  noteWriteFailure(node, trust, message);
+  trust.writeFailed(message);
   node.events.add("cib", { kind: "storage-trouble", on: true, message });
 }
 

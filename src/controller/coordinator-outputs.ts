@@ -2,13 +2,12 @@ import { noteServices } from "./balancing/service-faults.ts";
 import type { CoordinatorOutput } from "./contracts/coordinator-ports.ts";
 import type { NodeMessage } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
-import { onSettled } from "./coordinator-role.ts";
+import { onSettled } from "./coordinator-duties.ts";
 import { recordLeave } from "./fencing/departures.ts";
-import { dropUnwanted } from "./fencing/fencing-withdrawal.ts";
+import { noteReleaseWait } from "./grace/grace-parts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailureRetries } from "./retries/failure-retries.ts";
-import { noteReleaseWait } from "./settle-grace.ts";
 import { fenceForPlan } from "./wanted-fencings.ts";
 import { judgeSettled } from "./watch-health.ts";
 
@@ -31,7 +30,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         fenceForPlan(node, parts.planning.coordinator, parts.fencing, output);
         break;
       case "fencing-unwanted":
-        dropUnwanted(node, parts.fencing, output.keys);
+        parts.fencing.open.withdraw(output.keys);
         break;
       case "planned":
         parts.planning.announcing.planned(output.plan);

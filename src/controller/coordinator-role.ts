@@ -1,4 +1,5 @@
 import { note } from "../core/note.ts";
+import type { Instant } from "../core/units.ts";
 import type { View } from "../membership/view.ts";
 import type { CibCommand } from "../model/cluster/cib.ts";
 import { quorumWords } from "../model/text/quorum-words.ts";
@@ -9,26 +10,99 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import type { Listening } from "./definition/listening.ts";
 import { commitMoved } from "./definition/moved-nodes.ts";
-import { beginFencingAsCoordinator } from "./fencing/cluster-fencing.ts";
-import { endFencingAsCoordinator } from "./fencing/dc-handover.ts";
-import type { FencingState } from "./fencing/fencing-state.ts";
-import { expiredTraces } from "./host/agent-tracing.ts";
-import { releaseHeldUp } from "./leadership/leave-permission.ts";
+import type { Fencing } from "./fencing/fencing.ts";
+import { reconcileAttachment } from "./leadership/coordinator-link.ts";
 import type { Leadership } from "./leadership/node-leadership.ts";
+import { receive } from "./message-dispatch.ts";
+import type { NodeParts } from "./node-parts.ts";
+import { awaitsLost } from "./peers/effective-policy.ts";
 import type { LinkTable } from "./peers/link-table.ts";
-import type { Announcing } from "./planning/announcing.ts";
+import { describeSituation } from "./peers/tie-breaker-input.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
-import { type FailbackMemory, sendFailbacks } from "./planning/failback-memory.ts";
-import { noteSettled } from "./planning/left-ahead.ts";
-import type { RetryOutput } from "./retries/retry-ports.ts";
+import { beginFirstStart, beginRemainingStarts } from "./standing/begun-starts.ts";
+import { mayActAlone } from "./standing/held-orders.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
+import { takeEvents } from "./take-event.ts";
+import { fenceForQuorum } from "./wanted-fencings.ts";
+
+/**
+ * Keeps the role of this node in line with the view and the election, and delivers its messages to itself. Either can
+ * cause the other, so they alternate until no message is left.
+ */
+export class CoordinatorRole {
+  readonly #parts: NodeParts;
+
+  constructor(parts: NodeParts) {
+    this.#parts = parts;
+  }
+
+  reconcile(): void {
+    const parts = this.#parts;
+    const { node, planning, requests } = parts;
+    this.#updateRole();
+    for (let next = node.toSelf.shift(); next !== undefined; next = node.toSelf.shift()) {
+      receive(parts, node.self, next);
+      takeEvents(parts);
+      this.#updateRole();
+    }
+    reconcileAttachment(node, parts.leadership.attachment, planning.executor, parts);
+    takeEvents(parts);
+    if (planning.coordinator.settled && requests.handler.isWaitedFor) {
+      node.events.add("requests", { kind: "settled" });
+      takeEvents(parts);
+    }
+    parts.reports.sharing.observe(node.now);
+  }
+
+  nextDeadline(): Instant | undefined {
+    return this.#parts.leadership.attachment.nextDeadline();
+  }
+
+  #updateRole(): void {
+    const parts = this.#parts;
+    const { node, peers, fencing, definition } = parts;
+    const { coordinator, executor } = parts.planning;
+    // A DC would revoke the standing orders that are due, and a tie-breaker may delay them.
+    obeyStandingOrders(parts);
+    beginRemainingStarts(node, executor, parts.standing.begun);
+    takeEvents(parts);
+    const { hasChanged, lost } = peers.viewNews;
+    peers.viewNews = { hasChanged: false, lost: [] };
+    for (const name of lost) node.events.add("router", { kind: "node-lost", node: name });
+    takeEvents(parts);
+    if (hasChanged) parts.reports.sharing.viewChanged(node.now, node.members());
+    const { links, listening } = peers;
+    const wanted = wantedCoordination(node, links, listening, parts.leadership, executor);
+    const facts = { wanted, lost: hasChanged ? lost : undefined };
+    changeRole(node, definition.active, coordinator, fencing, facts);
+    if (wanted?.acting === true) node.events.later(() => fenceForQuorum(parts));
+    takeEvents(parts);
+  }
+}
+
+/** Carries out the standing orders that are due. */
+export function obeyStandingOrders(parts: NodeParts): void {
+  const { node, peers, planning, standing, leadership, definition } = parts;
+  describeSituation(node, peers.arbitration, peers.followed, definition.store);
+  takeEvents(parts);
+  const { held, begun } = standing;
+  if (held.due === undefined) return;
+  const isCurrent = held.isCurrent(node.now, node.cib.index, planning.executor.revision);
+  // Under any no-quorum-policy, a node that another member still hears is not declared down.
+  const isHeard = node.view?.elsewhere.includes(held.due.lost) === true;
+  if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.active)) held.drop();
+  else if (!isHeard && !awaitsLost(node, peers, planning.coordinator.status)) {
+    beginFirstStart(node, planning.executor, begun, held.take()!, peers.lastContacts);
+    takeEvents(parts);
+  }
+}
 
 /**
  * Returns the coordinator role that this node should have, if any. With quorum, the Raft leader is
  * the DC once it is ready. Without quorum, the highest-ranking member is the acting coordinator,
  * which applies no-quorum-policy and never changes the CIB.
  */
-export function wantedCoordination(
+function wantedCoordination(
   node: NodeFacts,
   links: LinkTable,
   listening: Listening,
@@ -64,7 +138,7 @@ function isOnlyListening(
   return isAlone && view.quorum.quorate && links.isMuteSinceStart;
 }
 
-export interface RoleFacts {
+interface RoleFacts {
   /** The result of `wantedCoordination`. */
   readonly wanted: Coordination | undefined;
   /** The nodes that have left the view; undefined if the view has not changed. */
@@ -72,11 +146,11 @@ export interface RoleFacts {
 }
 
 /** Takes, updates or resigns the coordinator role according to the view and the election. */
-export function settleDcRole(
+function changeRole(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
-  fencing: FencingState,
+  fencing: Fencing,
   { wanted, lost }: RoleFacts,
 ): void {
   const current = node.by;
@@ -87,7 +161,7 @@ export function settleDcRole(
   }
   if (current?.term !== wanted.term || current.acting !== wanted.acting) {
     // Fencing that began with quorum does not continue without it, and vice versa.
-    if (current !== undefined) endFencingAsCoordinator(node, fencing);
+    if (current !== undefined) fencing.handover.endRole();
     node.events.add("retries", { kind: "role-ended" });
     node.events.add("dcRole", { kind: "take", by: wanted, members: node.members() });
     node.events.later(() =>
@@ -100,11 +174,11 @@ export function settleDcRole(
   }
 }
 
-function resignDcRole(node: ThisNode, fencing: FencingState): void {
+function resignDcRole(node: ThisNode, fencing: Fencing): void {
   node.events.add("dcRole", { kind: "give-up" });
   node.events.later(() => {
     node.events.add("retries", { kind: "role-ended" });
-    endFencingAsCoordinator(node, fencing);
+    fencing.handover.endRole();
     node.events.add("requests", { kind: "close" });
   });
 }
@@ -118,7 +192,7 @@ function beginAsCoordinator(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
   coordinator: Coordinator,
-  fencing: FencingState,
+  fencing: Fencing,
   { by, view }: Partition,
 ): void {
   const message = by.acting
@@ -127,7 +201,7 @@ function beginAsCoordinator(
   const fields = { term: by.term, acting: by.acting, members: [...node.members().keys()] };
   node.out.push(note("info", "coordinator", message, fields));
   coordinator.setWall(node.wall());
-  beginFencingAsCoordinator(node, coordinator.status, fencing);
+  fencing.requests.takeRole();
   if (by.acting) return;
   foundCluster(node);
   commitMoved(node, activeDefinition);
@@ -154,54 +228,4 @@ function foundCluster(node: ThisNode): void {
       ),
     );
   });
-}
-
-export function onSettled(
-  node: ThisNode,
-  coordinator: Coordinator,
-  failbacks: FailbackMemory,
-  announcing: Announcing,
-): void {
-  node.events.add("retries", { kind: "settled" });
-  const by = node.by;
-  if (by === undefined) return;
-  releaseHeldUp(node, coordinator);
-  const all = announcing.take();
-  if (all !== undefined) {
-    for (const name of node.members().keys()) {
-      const kept = all.filter((each) => each.node === name);
-      const order = { kind: "announce", term: by.term, ...(kept.length > 0 && { kept }) } as const;
-      node.send(name, { t: "order", by, order });
-    }
-  }
-  if (by.acting) return;
-  dropExpired(node);
-  sendFailbacks(node, failbacks);
-  noteSettled(node, coordinator);
-  node.events.add("calm", { kind: "settled" });
-}
-
-/** Carries out the outputs of `FailureRetries`. */
-export function fromRetries(node: ThisNode, outputs: readonly RetryOutput[]): void {
-  for (const output of outputs) {
-    const { by } = node;
-    if (by === undefined) return;
-    if (output.kind === "note") node.out.push(output);
-    else if (output.kind === "replan") {
-      node.events.add("coordinator", { kind: "replan", reason: output.reason });
-    } else {
-      const order = { ...output.order, term: by.term };
-      node.send(output.node, { t: "order", by, order });
-    }
-  }
-}
-
-/** Removes expired overrides and traces from the CIB. */
-function dropExpired(node: ThisNode): void {
-  const wall = node.wall();
-  const ids = node.cib.overrides
-    .filter((override) => override.expires !== undefined && override.expires <= wall)
-    .map((override) => override.id);
-  if (ids.length > 0) node.events.propose({ kind: "remove-overrides", ids }, () => undefined);
-  for (const command of expiredTraces(node)) node.events.propose(command, () => undefined);
 }

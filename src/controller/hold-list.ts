@@ -6,14 +6,11 @@ import {
 } from "./admission/acting-limits.ts";
 import { isActing } from "./contracts/node-facts.ts";
 import type { NodeOrder } from "./contracts/node-message.ts";
-import { returningMembers } from "./fencing/departures.ts";
 import { activates } from "./fencing/overlaps.ts";
-import { mayStart } from "./fencing/own-watchdog.ts";
-import { staleCopiesWait } from "./fencing/returned-nodes.ts";
 import { type HoldRules, holdActions, waitFor } from "./holds/hold-rules.ts";
 import { shutdownsWait } from "./leadership/wind-down.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { nodesStillReleasing } from "./peers/release-time.ts";
+import { nodesStillReleasing } from "./peers/release-waits.ts";
 import { reunionWait } from "./peers/short-reunions.ts";
 import { earlierStopsWait } from "./planning/early-returns.ts";
 import { allRemnants } from "./remnants/remnants.ts";
@@ -36,13 +33,13 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
       by !== undefined && by.acting === view?.quorum.quorate ? waitFor([self]) : undefined,
     RESTARTING: ({ peers }) => waitFor(peers.restarts.awaited.keys()),
     LETTING_GO: ({ node, peers, planning }) =>
-      waitFor(nodesStillReleasing(node, peers.takeovers, planning.coordinator.status)),
+      waitFor(nodesStillReleasing(node, peers.releaseWaits, planning.coordinator.status)),
     TIE_BREAKER: ({ node, peers }) =>
       peers.arbitration.isDeciding() ? { nodes: node.view?.quorum.missing ?? [] } : undefined,
     LOST_AGAIN: ({ node, peers }) => reunionWait(node, peers.reunions),
-    RETURNING: ({ node, fencing }) => waitFor(returningMembers(node, fencing)),
+    RETURNING: ({ fencing }) => waitFor(fencing.departures.returningMembers()),
     ADMISSION: ({ admission }) => waitFor(admission.waiting.unrecorded()),
-    STANDING_ORDERS: ({ node, standing, planning }) => standing.wait(node, planning.coordinator),
+    STANDING_ORDERS: ({ standing }) => standing.wait(),
   },
   coordinator: {
     NO_STATUS: ({ planning }) => waitFor(planning.coordinator.status.missing()),
@@ -58,7 +55,7 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
     },
     BLOCKED: (parts, policy) => parts.blocks.wait(policy, allRemnants(parts, policy)),
     RETRYING: ({ retries }, policy) => retries.wait(policy),
-    COUNTED_OFF: ({ node, fencing }) => staleCopiesWait(node, fencing),
+    COUNTED_OFF: ({ fencing }) => fencing.returned.wait(),
   },
   actions: {
     STALE_COPY: (parts) => {
@@ -83,7 +80,7 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
     WINDING_DOWN: ({ planning }, plan) => shutdownsWait(planning.coordinator, plan),
   },
   orders: {
-    PAUSED: ({ node, fencing }, order) => fencing.stale.orderWait(node, order),
+    PAUSED: ({ fencing }, order) => fencing.stale.orderWait(order),
     LEAVING: ({ node, leadership }, order) =>
       leadership.leave.isReleased && isStart(order)
         ? { nodes: [node.self], refusal: "is about to leave" }
@@ -92,10 +89,8 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
       !peers.ownReport.isAdmitted && order.kind === "execute" && needsAdmission(node, order.request)
         ? { nodes: [node.self], refusal: "has not joined a quorum yet" }
         : undefined,
-    WATCHDOG: ({ node, planning, fencing }, order) =>
-      isStart(order) && !mayStart(node, planning.executor, fencing)
-        ? waitFor([node.self])
-        : undefined,
+    WATCHDOG: ({ node, fencing }, order) =>
+      isStart(order) && !fencing.watchdog.mayStart() ? waitFor([node.self]) : undefined,
   },
 };
 

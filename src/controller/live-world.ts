@@ -11,7 +11,6 @@ import { isDc } from "./contracts/node-facts.ts";
 import type { ForecastFacts, ForecastWorld } from "./forecast/loss-scenario.ts";
 import { reasonUnfenceable } from "./forecast/loss-scenario.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { trustWarnings } from "./peers/node-trust.ts";
 import { withSuccessors } from "./planning/what-if-plans.ts";
 import { remnantsOn } from "./remnants/remnants.ts";
 import { watchdogTargets, withAgentFacts } from "./settings/fencer-settings.ts";
@@ -48,10 +47,10 @@ export function forecastKey(parts: NodeParts): string | undefined {
 function liveFacts(parts: NodeParts): ForecastFacts {
   const { node, fencing, peers } = parts;
   const { status } = parts.planning.coordinator;
-  const settings = withAgentFacts(node, fencing);
+  const settings = withAgentFacts(node, fencing.agents);
   const held = fencing.fencer.held(node.now);
   const guarded = watchdogTargets(node);
-  const disks = trustWarnings(node, peers.trust).find(({ code }) => code === "NO_FAILOVER");
+  const disks = peers.trust.warnings().find(({ code }) => code === "NO_FAILOVER");
   const needed = (disks?.values as ValuesOf<"NO_FAILOVER"> | undefined)?.needed;
   const reporting = (name: string, isSo: (replication: Replication) => boolean): string[] =>
     agentReports("replication", status.get(name)?.attributes).flatMap(([id, text]) =>
@@ -90,7 +89,7 @@ function deviceFault(
   device: string,
   target: string,
 ): string | undefined {
-  if (fencing.trust.isDistrusted(node, device, target)) return `${device} is not trusted`;
+  if (fencing.trust.isDistrusted(device, target)) return `${device} is not trusted`;
   const { ok = true, failsFrom } = fencing.checks.lastFor(device, target) ?? {};
   if (!ok) return `${device} fails its check`;
   const isUnreached =

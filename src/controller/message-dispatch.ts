@@ -7,11 +7,6 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import { keepOwnState } from "./definition/state-conflict.ts";
 import { acceptLoss } from "./definition/state-recovery.ts";
-import { settleDepartures } from "./fencing/departures.ts";
-import { handleUnfenceReply, unfenceHere } from "./fencing/node-unfencing.ts";
-import { handleSelfFenceOrder } from "./fencing/own-watchdog.ts";
-import { handleStillActive, settleReturns } from "./fencing/returned-nodes.ts";
-import { handleSelfFenceReply } from "./fencing/watchdog-fencing.ts";
 import { type HostLoad, reportLoad } from "./host/node-load.ts";
 import { askToLeave, type LeavePlanning } from "./leadership/clean-leave.ts";
 import { answerCollect, collectAgain } from "./leadership/coordinator-link.ts";
@@ -19,7 +14,6 @@ import { releaseUnplanned } from "./leadership/leave-permission.ts";
 import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import { adoptPeerDefinition } from "./new-definition.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { notePeerClock } from "./peers/node-trust.ts";
 import { sendAwaitedNodes } from "./peers/restart-grace.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
@@ -51,7 +45,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       receiveCollect(parts, from, message.by);
       break;
     case "order":
-      parts.orders.receive(from, message);
+      parts.holds.orders.receive(from, message);
       break;
     case "standing":
     case "standing-lease":
@@ -61,7 +55,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       node.events.add("router", { kind: "ask", from, id: message.id, request: message.request });
       break;
     case "answer":
-      if (fencing.liveness.answered(node, from, message.id)) break;
+      if (fencing.liveness.answered(from, message.id)) break;
       node.events.add("router", { kind: "answer", from, id: message.id, reply: message.reply });
       break;
     case "history":
@@ -80,7 +74,7 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       receiveAboutFenced(parts, from, message);
       break;
     case "clock":
-      notePeerClock(node, peers.trust, from, message.wall);
+      peers.trust.heardClock(from, message.wall);
       break;
     case "holds":
       coordinator.status.setHolds(from, message.holds);
@@ -105,37 +99,40 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
 }
 
 function receiveDeviceCall(
-  { node, fencing, planning }: NodeParts,
+  { fencing }: NodeParts,
   from: string,
   message: Extract<NodeMessage, { t: "unfence" | "device" }>,
 ): void {
-  if (message.t === "unfence") unfenceHere(node, planning.executor, fencing, from, message);
+  if (message.t === "unfence") fencing.unfencing.ordered(from, message);
   else if (message.step === "ready" || message.step === "result")
-    fencing.calls.receive(node, from, message);
-  else fencing.delegated.receive(node, from, message);
+    fencing.calls.receive(from, message);
+  else fencing.delegated.receive(from, message);
 }
 
 /** Handles messages about a node that is off, or is to be. */
 function receiveAboutFenced(
-  { node, fencing, planning: { executor, coordinator } }: NodeParts,
+  { node, fencing, planning }: NodeParts,
   from: string,
   message: Extract<NodeMessage, { t: "confirmed" | "self-fence" | "counted-off" | "still-active" }>,
 ): void {
   if (message.t === "confirmed") {
     const { target } = message;
     const isAway = !node.members().has(target) && !isQuorate(node);
-    if (isAway) acceptConfirmation(node, coordinator.status, fencing, message);
+    if (isAway) acceptConfirmation(fencing, message);
     return;
   }
-  if (message.t === "self-fence") handleSelfFenceOrder(node, executor, fencing, from, message);
+  if (message.t === "self-fence") fencing.watchdog.ordered(from, message);
   else if (message.t === "still-active") {
-    handleStillActive(node, fencing, from, message);
-    settleDepartures(node, coordinator.status, fencing);
+    fencing.returned.answered(from, message);
+    fencing.departures.update();
   }
   // A deposed DC may not know that the record has ended.
-  else if (message.by.term >= Math.max(executor.term, node.election.term))
-    fencing.stale.asked(node, fencing.boot, from, message);
-  node.events.later(() => settleReturns(node, executor, fencing));
+  else if (message.by.term >= Math.max(planning.executor.term, node.election.term))
+    fencing.stale.asked(from, message);
+  node.events.later(() => {
+    fencing.returned.reconcile();
+    fencing.stale.reconcile();
+  });
 }
 
 /** Handles messages about the replicated state and its storage. */
@@ -155,7 +152,7 @@ function receiveAboutState(
   } else if (message.t === "definition") adoptPeerDefinition(parts, from, message);
   else if (message.t === "disk") parts.peers.trust.disks.receive(node, from, message.detail);
   else if (message.t === "choose-state") keepOwnState(node, message.author);
-  else if (message.t === "former-records") parts.takeover.receiveRecords(node, from, message);
+  else if (message.t === "former-records") parts.takeover.receiveRecords(from, message);
   else acceptLoss(node, message.author);
 }
 
@@ -179,8 +176,7 @@ function receiveCollect(parts: NodeParts, from: string, by: Coordination): void 
   sendAwaitedNodes(node, peers.restarts, from);
   reportDueStarts(node, held, from, by);
   answerCollect(node, attachment, parts, from, by);
-  // A new DC does not know the clocks of the members yet.
-  peers.trust.clockDue = node.now;
+  peers.trust.collected();
   node.events.later(() => {
     sendStandingResults(node, executor, begun, by);
     resendLoadAndLeave(node, leave, parts.definition.active, parts.planning, parts.host.load);
@@ -296,8 +292,8 @@ function receiveReport(
     case "done": {
       const { key, ok } = message;
       if (
-        handleSelfFenceReply(node, parts.fencing, key, ok) ||
-        handleUnfenceReply(node, parts.fencing, from, message)
+        parts.fencing.watchdogWaits.answered(key, ok) ||
+        parts.fencing.unfencing.answered(from, message)
       )
         break;
       const detail = message.detail === undefined ? {} : { detail: message.detail };

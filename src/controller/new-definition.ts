@@ -14,17 +14,15 @@ import type { NodeMessage } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import type { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
-import { settleMoved } from "./definition/moved-nodes.ts";
+import { reconcileMoved } from "./definition/moved-nodes.ts";
 import type { ReplicatedCibOutput } from "./definition/replicated-cib.ts";
 import { isStateDisputed } from "./definition/state-conflict.ts";
-import { noteFencing, settleDepartures } from "./fencing/departures.ts";
-import type { FencingState } from "./fencing/fencing-state.ts";
+import type { Fencing } from "./fencing/fencing.ts";
 import { type BootStarts, noteBootStarts } from "./host/boot-starts.ts";
 import { configureChecks } from "./host/host-checks.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { changeReason, definitionFact, manualChanges } from "./planning/replan-reasons.ts";
 import { configureStops } from "./planning/stop-plan.ts";
-import { configureFencing } from "./settings/fencer-settings.ts";
 import { arbitrationSettings } from "./settings/quorum-policy.ts";
 import { votingRules } from "./settings/voting-rules.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
@@ -40,7 +38,7 @@ export function fromCib(parts: NodeParts, outputs: readonly ReplicatedCibOutput[
         break;
       case "yielded":
         node.send(output.peer, output.records);
-        parts.fencing.stale.yielded(node);
+        parts.fencing.stale.yielded();
         break;
       case "role":
         roleChanged(node, parts.leadership, parts.definition.store, parts.definition.news, output);
@@ -102,7 +100,12 @@ function cibChanged(
   if (changed && version !== undefined) {
     const { isCurrent } = parts.definition.store;
     parts.definition.news.isUnconfirmed = !isCurrent;
-    settleMoved(node, parts.definition.active, parts.definition.store, parts.host.addresses.state);
+    reconcileMoved(
+      node,
+      parts.definition.active,
+      parts.definition.store,
+      parts.host.addresses.state,
+    );
     node.out.push({
       kind: "definition",
       text: version.text,
@@ -120,8 +123,8 @@ function cibChanged(
     updateOutdatedPeers(node, parts.peers.membership, parts.definition.news);
   }
   if (command?.kind === "record-fencing")
-    noteFencing(node, parts.peers.membership, parts.fencing, command.record, isLate);
-  settleDepartures(node, parts.planning.coordinator.status, parts.fencing);
+    parts.fencing.fencedPeers.recorded(command.record, isLate);
+  parts.fencing.departures.update();
   takeOutServers(node);
   if (isDc(node)) {
     for (const { note: line, fact } of manualChanges(before, command, node.wall())) {
@@ -146,7 +149,7 @@ export function definitionChanged(
   node: ThisNode,
   definition: ClusterDefinition,
   executor: OrderExecutor,
-  fencing: FencingState,
+  fencing: Fencing,
   boots: BootStarts,
 ): void {
   const { nodes, quorum } = node.definition;
@@ -163,7 +166,7 @@ export function definitionChanged(
   });
   const settings = arbitrationSettings(node.definition);
   node.events.add("arbitration", { kind: "settings", settings });
-  configureFencing(node, fencing);
+  fencing.agents.configure();
 }
 
 /** A peer knows a newer committed definition: this node uses it until it hears from a DC. */
@@ -180,7 +183,7 @@ export function adoptPeerDefinition(
   const before = known === undefined ? "its file" : `definition ${known}`;
   const message = `${from} uses definition ${version}, which this node has missed: switching to it from ${before}`;
   node.out.push(note("info", "definition-heard", message, { version, from }));
-  settleMoved(node, parts.definition.active, parts.definition.store, parts.host.addresses.state);
+  reconcileMoved(node, parts.definition.active, parts.definition.store, parts.host.addresses.state);
   definitionChanged(
     node,
     parts.definition,

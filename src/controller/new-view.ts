@@ -4,12 +4,16 @@ import type { LostNode, View } from "../membership/view.ts";
 import { loggedFact } from "../model/text/timeline-words.ts";
 import type { NodeFacts } from "./contracts/node-facts.ts";
 import { updateOutdatedPeers } from "./definition/definition-gossip.ts";
-import { settleDepartures } from "./fencing/departures.ts";
 import { withdrawForRejoined } from "./fencing/fencing-withdrawal.ts";
 import { peerGraceMs } from "./grace/grace-agreement.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { noteTakeovers } from "./peers/release-time.ts";
-import { awaitReturn, excuseLoss, settleRestarts, unlessAnnounced } from "./peers/restart-grace.ts";
+import { beginReleaseWaits } from "./peers/release-waits.ts";
+import {
+  awaitReturn,
+  excuseLoss,
+  reconcileRestarts,
+  unlessAnnounced,
+} from "./peers/restart-grace.ts";
 import { noteReunions } from "./peers/short-reunions.ts";
 import { leftActiveOn } from "./planning/left-active.ts";
 
@@ -82,12 +86,12 @@ function newView(parts: NodeParts, view: View): void {
     announcing.joined();
     parts.host.addresses.announcer.request(node.now, "join");
   }
-  noteTakeovers(node, peers.takeovers, view);
+  beginReleaseWaits(node, peers.releaseWaits, view);
   noteReunions(node, peers.reunions, status, executor.lastChangeAt, view);
   withdrawForRejoined(node, fencing, view.joined);
-  for (const name of view.joined) fencing.joinedSince.add(name);
-  settleRestarts(node, peers.restarts, view);
-  settleDepartures(node, status, fencing);
+  fencing.fencedPeers.joined(view.joined);
+  reconcileRestarts(node, peers.restarts, view);
+  fencing.departures.update();
   updateOutdatedPeers(node, peers.membership, parts.definition.news);
   parts.standing.held.viewed(view);
   const lost = [...peers.viewNews.lost, ...view.lost.map((each) => each.node)];

@@ -95,7 +95,7 @@ export class NodeContext implements ThisNode {
   }
 
   olderNodes(): readonly string[] {
-    return this.#parts.peers.releases.olderNodes(this);
+    return this.#parts.peers.versions.olderNodes();
   }
 
   silenceOf(peer: string): Silence | undefined {

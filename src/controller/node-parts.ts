@@ -5,22 +5,19 @@ import { interfaceFaultName, readInterfaceFault } from "../model/network/interfa
 import { Admission } from "./admission/admission.ts";
 import { ClusterBlocks } from "./blocks/cluster-blocks.ts";
 import type { CoordinatorContext } from "./contracts/coordinator-ports.ts";
-import { withSurplusAddressesFirst } from "./contracts/kept-resources.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
+import { withSurplusAddressesFirst } from "./contracts/surplus-copies.ts";
 import { ClusterDefinition } from "./definition/cluster-definition.ts";
-import { type FencingState, makeFencingState } from "./fencing/fencing-state.ts";
-import { unfencedAttributes } from "./fencing/node-unfencing.ts";
+import { Fencing } from "./fencing/fencing.ts";
 import { Grace } from "./grace/grace.ts";
 import type { HoldRules } from "./holds/hold-rules.ts";
 import { Holds } from "./holds/holds.ts";
-import { WaitingOrders } from "./holds/waiting-orders.ts";
 import { Host } from "./host/node-host.ts";
 import { Leadership } from "./leadership/node-leadership.ts";
 import { isWindingDown } from "./leadership/wind-down.ts";
 import { NodeContext } from "./node-context.ts";
-import { trustAttributes } from "./peers/node-trust.ts";
+import { policyNow } from "./peers/effective-policy.ts";
 import { Peers } from "./peers/peers.ts";
-import { policyNow } from "./peers/planning-gate.ts";
 import { Planning } from "./planning/node-planning.ts";
 import { remnantsOn } from "./remnants/remnants.ts";
 import { Reports } from "./reports/node-reports.ts";
@@ -49,16 +46,15 @@ export class NodeParts {
   readonly definition: ClusterDefinition;
   readonly takeover: ForcedTakeovers;
   readonly planning: Planning;
-  readonly fencing: FencingState;
+  readonly fencing: Fencing;
   readonly grace = new Grace();
-  readonly standing = new StandingParts();
+  readonly standing: StandingParts;
   readonly holds: Holds<NodeParts>;
-  readonly orders: WaitingOrders<NodeParts>;
   readonly blocks: ClusterBlocks;
   readonly retries: FailureRetries;
   readonly requests: Requests;
   readonly reports: Reports;
-  readonly host = new Host();
+  readonly host: Host;
   readonly balancing: Balancer;
 
   /** The request ports and the holds are passed in because they depend on all other parts. */
@@ -70,14 +66,10 @@ export class NodeParts {
     const { self, incarnation, boot = String(incarnation) } = options;
     const node = new NodeContext(options, this);
     this.node = node;
-    this.peers = new Peers(options);
-    this.admission = new Admission(node, this.peers, () => this.planning.coordinator.status);
     this.definition = new ClusterDefinition(options, {
       mayBeExcluded: () =>
-        mayExcludeRunningNode(node.definition, withAgentFacts(node, this.fencing)),
+        mayExcludeRunningNode(node.definition, withAgentFacts(node, this.fencing.agents)),
     });
-    this.takeover = new ForcedTakeovers(options, this.peers.arbitration);
-    this.fencing = makeFencingState(node, boot);
     const executor = new OrderExecutor(
       new LocalManager({
         ...{ node: self, incarnation },
@@ -90,17 +82,37 @@ export class NodeParts {
         },
       }),
     );
-    this.planning = new Planning(this.#coordinatorContext(options), executor, options.timeZone);
+    this.planning = new Planning(this.#coordinatorContext(options), executor);
+    const { coordinator } = this.planning;
     const activeDefinition = this.definition.active;
-    this.holds = new Holds<NodeParts>(node, rules, this, () => this.planning.coordinator.settled);
-    this.orders = new WaitingOrders<NodeParts>(node, {
-      ...{ rules: rules.orders, facts: this, executor },
+    const peers = new Peers(node, this.planning, options);
+    this.peers = peers;
+    this.admission = new Admission(node, peers, this.planning);
+    this.takeover = new ForcedTakeovers(
+      node,
+      this.definition.store,
+      coordinator.status,
+      options,
+      peers.arbitration,
+    );
+    this.fencing = new Fencing({
+      ...{ node, coordinator, executor, activeDefinition, boot, membership: peers.membership },
+      circumstances: () => ({
+        havePeersLeft: this.grace.own.havePeersLeft,
+        isStuckOutside: peers.ownReport.isStuck && node.view?.isWaiting === true,
+        isAwaited: this.holds.orders.has("WATCHDOG"),
+      }),
+    });
+    this.standing = new StandingParts(node, peers, this.planning);
+    this.host = new Host(this);
+    this.holds = new Holds<NodeParts>(node, {
+      ...{ rules, facts: this, executor, isSettled: () => coordinator.settled },
       execute: (from, message) => {
         if (answeredAlready(node, executor, this.standing.begun, from, message)) return;
         node.events.add("member", { kind: "order", from, by: message.by, order: message.order });
       },
     });
-    this.blocks = new ClusterBlocks(node, this.planning.coordinator.status);
+    this.blocks = new ClusterBlocks(node, coordinator);
     this.retries = new FailureRetries(
       retryPorts(node, activeDefinition, this.planning.coordinator, this.blocks),
     );
@@ -118,14 +130,16 @@ export class NodeParts {
   }
 
   #coordinatorContext({ self, incarnation, ...options }: NodeOptions): CoordinatorContext {
-    const { node, peers, definition, fencing } = this;
-    const { waiting } = this.admission;
+    // The other parts do not exist yet.
+    const { node, definition } = this;
     const activeDefinition = definition.active;
     const status = () => this.planning.coordinator.status;
     return {
       ...{ self, incarnation, planner: options.planner, slicedPlanner: options.slicedPlanner },
       policy: (wall) =>
-        this.holds.suspendsPlanning ? undefined : policyNow(node, peers, activeDefinition, wall),
+        this.holds.suspendsPlanning
+          ? undefined
+          : policyNow(node, this.peers, activeDefinition, wall),
       restrict: (plan) => {
         this.grace.notePlan(node, status(), plan);
         // First, or the stop of an address would be held together with a predecessor.
@@ -133,14 +147,16 @@ export class NodeParts {
       },
       isWindingDown: () => isWindingDown(node, definition.store, status()),
       cib: () => node.cib,
-      runner: { fenceDeadlineMs: () => fencingLimit(node, fencing) },
+      runner: { fenceDeadlineMs: () => fencingLimit(node, this.fencing.agents) },
       leftActive: (name) => remnantsOn(this, name).unmanaged,
       attributes: (name) => ({
-        ...unfencedAttributes(node, activeDefinition, status(), fencing, name),
-        ...trustAttributes(node, peers.trust, name),
+        ...this.fencing.unfencing.attributesOf(name),
+        ...this.peers.trust.attributesOf(name),
       }),
       prepared: (statuses, policy) =>
-        this.retries.prepared(this.holds.prepare(waiting.prepared(statuses), policy)),
+        this.retries.prepared(
+          this.holds.prepare(this.admission.waiting.prepared(statuses), policy),
+        ),
     };
   }
 }

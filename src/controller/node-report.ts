@@ -19,15 +19,13 @@ import { coordinatorOf, isQuorate, type NodeFacts } from "./contracts/node-facts
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
 import { conflictWarnings } from "./definition/state-conflict.ts";
 import { stateWarnings } from "./definition/state-recovery.ts";
-import { unfencedAttributes } from "./fencing/node-unfencing.ts";
 import { graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { elsewhereWarnings, nameConflictWarning } from "./peers/duplicate-name.ts";
+import { noQuorumPolicyOf, policyNow } from "./peers/effective-policy.ts";
 import { contactReport } from "./peers/node-contact.ts";
-import { distrustOf, trustWarnings } from "./peers/node-trust.ts";
 import { olderPeerWarnings } from "./peers/older-peers.ts";
-import { noQuorumPolicyOf, policyNow } from "./peers/planning-gate.ts";
 import { remnantNames, remnantsOn } from "./remnants/remnants.ts";
 import { withAbsentNodes } from "./reports/absent-nodes.ts";
 import { alertWarnings } from "./reports/alert-reports.ts";
@@ -98,16 +96,9 @@ export function statusReport(
     links: parts.peers.links.reports(definition.nodes),
     awaited: parts.peers.restarts.awaited,
     collected: active ? parts.planning.coordinator.status : undefined,
-    attributes: (name) =>
-      unfencedAttributes(
-        node,
-        parts.definition.active,
-        parts.planning.coordinator.status,
-        parts.fencing,
-        name,
-      ),
+    attributes: (name) => parts.fencing.unfencing.attributesOf(name),
     contact: (name) => contactReport(node, parts.peers, parts.planning.coordinator.status, name),
-    distrust: (name) => distrustOf(node, parts.peers.trust, name),
+    distrust: (name) => parts.peers.trust.distrustOf(name),
     plan,
     untold: nodesWithoutStatus(parts),
     lastPlaced: placementsByPrimitive(parts.planning.coordinator.plan),
@@ -265,7 +256,7 @@ function warnings(parts: NodeParts, coordinatorName: string | undefined): Status
     ? []
     : peersWithNewerDefinition(node, parts.peers.membership, parts.definition.active);
   if (newer.length > 0) found.push(warning("OUTDATED", { nodes: newer }, here));
-  found.push(...trustWarnings(node, parts.peers.trust));
+  found.push(...parts.peers.trust.warnings());
   const namesake = nameConflictWarning(node, parts.peers.links);
   if (namesake !== undefined) found.push(namesake);
   found.push(...elsewhereWarnings(node, parts.peers.links));

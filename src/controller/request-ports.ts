@@ -40,7 +40,7 @@ function routerPorts(parts: NodeParts): RouterPorts {
     // An operator must be able to see both sides of a conflict.
     coordinator: () =>
       store.lost.conflicting.has(coordinatorOf(node) ?? "") ? undefined : coordinatorOf(node),
-    fencingLimit: () => fencingLimit(node, parts.fencing),
+    fencingLimit: () => fencingLimit(node, parts.fencing.agents),
     isEarlyFor: (request) => isEarlyFor(parts, request),
     refusal: (from, request) => staleSenderRefusal(node, parts.fencing, from, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),
@@ -75,7 +75,7 @@ function cleanUpParts(
   target: string | undefined,
 ): ReturnType<RequestPorts["cleanup"]> {
   const wanted = resource === undefined ? undefined : active.expand(resource);
-  fencing.overlaps.acknowledge(node, wanted, target);
+  fencing.overlaps.acknowledge(wanted, target);
   const cleaned = cleanup(node, active, coordinator.status, resource, target);
   const { policy } = active.policy(node.cib, node.wall());
   for (const block of managedBlocks(blocks.find(wanted, target), policy, coordinator))
@@ -135,12 +135,7 @@ export function requestPorts(parts: NodeParts): RequestPorts {
       acknowledgeState(node, coordinator.status, request, respond),
     drill: (request, respond) => handleDrillRequest(node, coordinator.status, request, respond),
     fence: (request, respond) =>
-      handleFenceRequest(
-        node,
-        { status: coordinator.status, fencing, confirmations },
-        request,
-        respond,
-      ),
+      handleFenceRequest(node, { fencing, confirmations }, request, respond),
     attributesOf: (name) =>
       coordinator.status.isMember(name)
         ? (coordinator.status.get(name)?.attributes ?? {})

@@ -7,7 +7,7 @@ import { operationLimits } from "../policy/operation-limits.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { historyOf } from "./contracts/status-delta.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { policyNow } from "./peers/planning-gate.ts";
+import { policyNow } from "./peers/effective-policy.ts";
 import { chainTo } from "./state/failure-reports.ts";
 
 export interface HealthQuestion {
@@ -61,7 +61,7 @@ function quorumProblem(
   { node, peers, host, definition }: NodeParts,
   id: string,
 ): string | undefined {
-  const { released } = host.addresses;
+  const { released } = host.rights;
   if (released === undefined) return undefined;
   if (released === "quick" && !quickness(node.definition).quick.has(id)) return undefined;
   const { policy } = policyNow(node, peers, definition.active, node.wall());

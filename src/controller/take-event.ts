@@ -3,10 +3,8 @@ import type { MachineInputs, RestartInput } from "./contracts/machine-inputs.ts"
 import type { NodeEvent } from "./contracts/node-events.ts";
 import { coordinatorOf, isDc } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
+import { fromRetries } from "./coordinator-duties.ts";
 import { fromCoordinator } from "./coordinator-outputs.ts";
-import { fromRetries } from "./coordinator-role.ts";
-import { fromFencer } from "./fencing/cluster-fencing.ts";
-import { leaveWhenDisarmed, publishWatchdog } from "./fencing/own-watchdog.ts";
 import { asTraced } from "./host/agent-tracing.ts";
 import { fromChecks } from "./host/host-checks.ts";
 import { allStopped, leaveSteps, releaseHere } from "./leadership/clean-leave.ts";
@@ -15,7 +13,6 @@ import type { LeaveSequence } from "./leadership/leave-sequence.ts";
 import { fromCib } from "./new-definition.ts";
 import { fromMembership } from "./new-view.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { beginCutOff } from "./peers/cut-off.ts";
 import {
   awaitNode,
   awaitOther,
@@ -33,11 +30,22 @@ import { foreseeLosses } from "./standing/loss-foresight.ts";
 import type { MemberOutput } from "./state/order-executor.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
+/** Processes events until the queue is empty, and returns their number. */
+export function takeEvents(parts: NodeParts): number {
+  const { events } = parts.node;
+  let count = 0;
+  for (let event = events.next(); event !== undefined; event = events.next()) {
+    takeEvent(parts, event);
+    count += 1;
+  }
+  return count;
+}
+
 /**
  * Steps the machine that an event addresses and carries out its outputs. Machines are stepped only
  * here.
  */
-export function takeEvent(parts: NodeParts, event: NodeEvent): void {
+function takeEvent(parts: NodeParts, event: NodeEvent): void {
   const { node, peers, requests, fencing, planning } = parts;
   const { coordinator, executor, questions } = planning;
   const { leave } = parts.leadership;
@@ -54,6 +62,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       break;
     case "dcRole":
     case "coordinator":
+      if (event.input.kind === "tick") coordinator.setWall(node.wall());
       fromCoordinator(parts, stepCoordinator(coordinator, now, event.input));
       break;
     case "router":
@@ -90,7 +99,7 @@ export function takeEvent(parts: NodeParts, event: NodeEvent): void {
       stepSelfFence(parts, event.input);
       break;
     case "fencer":
-      fromFencer(node, coordinator.status, fencing, fencing.fencer.step(now, event.input));
+      for (const output of fencing.fencer.step(now, event.input)) fencing.carryOut(output);
       break;
     case "leave":
       leaveSteps(node, leave, parts.definition.active, planning, leave.step(now, event.input));
@@ -114,8 +123,8 @@ function stepArbitration(
   { node, peers, planning }: NodeParts,
   input: MachineInputs["arbitration"],
 ): void {
-  const { takeovers, cutOff, arbitration } = peers;
-  fromArbitration(node, takeovers, cutOff, arbitration.step(node.now, input));
+  const { releaseWaits, cutOff, arbitration } = peers;
+  fromArbitration(node, releaseWaits, cutOff, arbitration.step(node.now, input));
   publishTieBreaker(node, arbitration, planning.executor);
 }
 
@@ -129,7 +138,7 @@ function stepLrm(parts: NodeParts, input: MachineInputs["lrm"]): void {
 function stepSelfFence({ node, fencing }: NodeParts, input: MachineInputs["selfFence"]): void {
   node.out.push(...fencing.selfFence.step(node.now, input));
   // An idle node keeps its record when it exits, so that it can be fenced if it does not return.
-  if (!fencing.selfFence.hasExited) publishWatchdog(node, fencing);
+  if (!fencing.selfFence.hasExited) fencing.watchdog.publish();
 }
 
 function stepMembership(parts: NodeParts, input: MachineInputs["membership"]): void {
@@ -194,7 +203,7 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
         break;
       case "released":
         if (!parts.leadership.leave.active) break;
-        leaveWhenDisarmed(node, parts.planning.executor, parts.fencing, () =>
+        parts.fencing.watchdog.leaveWhenDisarmed(() =>
           releaseHere(
             node,
             parts.leadership.leave,
@@ -207,7 +216,7 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
         parts.host.addresses.announcer.request(node.now, "order");
         break;
       case "cut-off":
-        beginCutOff(node, parts.peers.cutOff, output);
+        parts.peers.cutOff.begin(output);
         break;
       case "all-stopped":
         allStopped(node, parts.leadership.leave, output.failed);
@@ -222,7 +231,7 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
 function chooseDc(parts: NodeParts): void {
   const { node } = parts;
   // Only the node that began a fencing learns its result, and the idle node may be the target.
-  if (parts.fencing.isBusy || parts.fencing.returned.size > 0)
+  if (parts.fencing.isBusy || !parts.fencing.returned.isEmpty)
     node.events.add("calm", { kind: "settled" });
   else if (isDc(node) && parts.planning.coordinator.settled) {
     transferToIdleNode(

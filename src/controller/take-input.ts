@@ -5,17 +5,15 @@ import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { storeFailed } from "./cib-changes.ts";
 import type { NodeInput } from "./contracts/node-io.ts";
 import { decodeMessage } from "./contracts/node-message.ts";
-import { agentFacts, reportUnfenceResult } from "./fencing/node-unfencing.ts";
-import { withOwnWatchdog } from "./fencing/own-watchdog.ts";
+import { reconcileMoved } from "./definition/moved-nodes.ts";
+import { isCutOff } from "./grace/grace-parts.ts";
 import { noteBootStarts } from "./host/boot-starts.ts";
 import { hostLoad } from "./host/node-load.ts";
 import { beginLeave } from "./leadership/clean-leave.ts";
 import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { clockRead, noteWriteSuccess } from "./peers/node-trust.ts";
 import { ownAttribute, withDefaultNode } from "./requests/attribute-requests.ts";
 import { readSetting, refuseOptionChange } from "./requests/setting-requests.ts";
-import { isCutOff } from "./settle-grace.ts";
 import { peerEvent, peersLost } from "./view-changes.ts";
 
 /** Routes an input from the driver to the responsible part. */
@@ -32,7 +30,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       peersLost(node, parts.peers, parts.definition, parts.fencing, input.events);
       break;
     case "stored":
-      noteWriteSuccess(node, parts.peers.trust, parts.planning.executor, input.token);
+      parts.peers.trust.written(input.token);
       node.events.add("cib", { kind: "stored", id: input.token });
       break;
     case "store-failed":
@@ -40,6 +38,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       break;
     case "agent-done":
     case "unit-state":
+      if (input.kind === "agent-done") parts.host.addresses.take(input);
       node.events.add("lrm", input);
       break;
     case "probed":
@@ -56,6 +55,7 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       break;
     case "network":
     case "address-claimed":
+      readNetwork(parts, input);
       break;
     case "host-load":
       hostLoad(node, parts.host.load, input.perCore);
@@ -64,11 +64,10 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       deviceDone(parts, input);
       break;
     case "fence-agents":
-      agentFacts(node, parts.definition.active, parts.fencing, input.facts);
+      parts.fencing.agents.learn(input.facts);
       break;
     case "boot-services":
-      parts.host.boots.services = input.services;
-      noteBootStarts(node, parts.planning.executor, parts.host.boots);
+      readBootServices(parts, input.services);
       break;
     case "was-down":
       node.incidents.returned(node.self, input.since, node.wall());
@@ -89,19 +88,36 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
   }
 }
 
+function readNetwork(
+  { node, host, definition }: NodeParts,
+  input: Extract<NodeInput, { kind: "network" | "address-claimed" }>,
+): void {
+  host.addresses.take(input);
+  if (input.kind === "network")
+    reconcileMoved(node, definition.active, definition.store, input.state);
+}
+
 function deviceDone(
-  { node, fencing }: NodeParts,
+  { fencing }: NodeParts,
   { runId, outcome }: Extract<NodeInput, { kind: "device-done" }>,
 ): void {
-  if (reportUnfenceResult(node, fencing, runId, outcome)) return;
-  if (!fencing.delegated.done(node, runId, outcome)) fencing.calls.done(node, runId, outcome);
+  if (fencing.unfencing.done(runId, outcome)) return;
+  if (!fencing.delegated.done(runId, outcome)) fencing.calls.done(runId, outcome);
+}
+
+function readBootServices(
+  { node, planning, host }: NodeParts,
+  services: Extract<NodeInput, { kind: "boot-services" }>["services"],
+): void {
+  host.boots.services = services;
+  noteBootStarts(node, planning.executor, host.boots);
 }
 
 function readClock(parts: NodeParts, wall: WallTime): void {
   const { node } = parts;
   const expected = node.wall();
   node.clock.read(wall, node.now);
-  clockRead(node, parts.peers.trust, expected);
+  parts.peers.trust.clockRead(expected);
   parts.planning.coordinator.setWall(wall);
 }
 
@@ -110,10 +126,10 @@ function readPeerEvent(parts: NodeParts, event: PeerEvent): void {
   if (event.kind === "message") readMessage(parts, event);
   else {
     parts.grace.heard(node, event);
-    parts.peers.releases.heard(event);
+    parts.peers.versions.heard(event);
     if (event.kind === "self-paused") {
       parts.standing.held.paused();
-      parts.fencing.stale.paused(node, event.ms, "node");
+      parts.fencing.stale.paused(event.ms, "node");
     }
     peerEvent(node, parts.peers, parts.definition, parts.fencing, event);
   }
@@ -130,7 +146,7 @@ function readRequest(parts: NodeParts, requestId: number, request: ControlReques
   const { node } = parts;
   const respond = (answer: ControlReply): void => {
     const reply =
-      request.method === "status" ? withOwnWatchdog(node, parts.fencing, answer) : answer;
+      request.method === "status" ? parts.fencing.watchdog.withOwnReport(answer) : answer;
     node.out.push({ kind: "reply", requestId, reply });
   };
   if (request.method === "leave") {

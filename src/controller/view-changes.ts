@@ -5,10 +5,7 @@ import type { ThisNode } from "./contracts/this-node.ts";
 import type { ActiveDefinition } from "./definition/active-definition.ts";
 import type { ClusterDefinition } from "./definition/cluster-definition.ts";
 import { peersWithNewerDefinition, updateOutdatedPeers } from "./definition/definition-gossip.ts";
-import { isOfFencedIncarnation } from "./fencing/departures.ts";
-import { notePause } from "./fencing/fencing-delays.ts";
-import type { FencingState } from "./fencing/fencing-state.ts";
-import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
+import type { Fencing } from "./fencing/fencing.ts";
 import { handleNameConflict, heardElsewhere } from "./peers/duplicate-name.ts";
 import { heardOlderPeer } from "./peers/older-peers.ts";
 import { restartWithHigherIncarnation } from "./peers/outlived-node.ts";
@@ -19,7 +16,7 @@ export function peerEvent(
   node: ThisNode,
   peers: Peers,
   definition: ClusterDefinition,
-  fencing: FencingState,
+  fencing: Fencing,
   event: Exclude<PeerEvent, { kind: "message" }>,
 ): void {
   if (event.kind === "link") {
@@ -54,8 +51,8 @@ export function peerEvent(
     node.out.push({ kind: "changed" });
     return;
   }
-  if (event.kind === "self-paused") notePause(node, fencing);
-  if (isOfFencedIncarnation(node, fencing, event)) return;
+  if (event.kind === "self-paused") fencing.delays.paused();
+  if (fencing.fencedPeers.isEcho(event)) return;
   if (event.kind === "peer-up") peers.incarnations.set(event.node, event.incarnation);
 
   if (event.kind === "peer-advert" && isOfOwnDefinition(node, peers.membership, event)) {
@@ -76,7 +73,7 @@ export function peersLost(
   node: ThisNode,
   peers: Peers,
   definition: ClusterDefinition,
-  fencing: FencingState,
+  fencing: Fencing,
   events: readonly PeerEvent[],
 ): void {
   for (const event of events) {
@@ -85,7 +82,7 @@ export function peersLost(
   }
   node.out.push({ kind: "changed" });
   const downs = events.filter(
-    (event) => event.kind === "peer-down" && !isOfFencedIncarnation(node, fencing, event),
+    (event) => event.kind === "peer-down" && !fencing.fencedPeers.isEcho(event),
   );
   const wasOutdated =
     peersWithNewerDefinition(node, peers.membership, definition.active).length > 0;
@@ -110,12 +107,12 @@ function compareDefinitions(
   node: ThisNode,
   membership: Membership,
   activeDefinition: ActiveDefinition,
-  fencing: FencingState,
+  fencing: Fencing,
   wasOutdated: boolean,
 ): void {
   if (peersWithNewerDefinition(node, membership, activeDefinition).length > 0 === wasOutdated)
     return;
-  if (!wasOutdated && !isQuorate(node)) dropAllWaiting(node, fencing);
+  if (!wasOutdated && !isQuorate(node)) fencing.open.withdrawAutomatic();
   const who = wasOutdated ? "no other node now" : "another node";
   node.events.add("coordinator", { kind: "replan", reason: `${who} uses a newer definition` });
 }

@@ -4,13 +4,10 @@ import type { Plan } from "../model/reports/plan.ts";
 import { isActing } from "./contracts/node-facts.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
-import { startFencing } from "./fencing/cluster-fencing.ts";
-import { backOff, listenDelay, planDelay, startupLeft } from "./fencing/fencing-delays.ts";
-import { doneUncommitted, failureKey } from "./fencing/fencing-log.ts";
+import type { Fencing } from "./fencing/fencing.ts";
 import { committedTurn } from "./fencing/fencing-order.ts";
 import { requesterOf } from "./fencing/fencing-records.ts";
-import type { FencingAnswer, FencingState } from "./fencing/fencing-state.ts";
-import { dropAllWaiting } from "./fencing/fencing-withdrawal.ts";
+import type { FencingAnswer } from "./fencing/fencing-types.ts";
 import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
@@ -22,7 +19,7 @@ import { fencingOperation, fencingTimeout, localTurn } from "./settings/fencing-
 export function fenceForPlan(
   node: ThisNode,
   { status, plan }: Coordinator,
-  fencing: FencingState,
+  fencing: Fencing,
   wanted: {
     readonly key: string;
     readonly target: string;
@@ -37,21 +34,21 @@ export function fenceForPlan(
   if (wanted.operation === "on" && !mayUnfence(node)) return;
   const answer = ({ ok, detail }: FencingAnswer): void => {
     // A single failure may be transient, and a hanging stop would delay the next attempt.
-    const failures = fencing.failures.get(failureKey(wanted))?.count ?? 0;
+    const failures = fencing.failures.of(wanted)?.count ?? 0;
     if (!ok && failures > 1) {
       node.events.add("retries", { kind: "fencing-failed", node: wanted.target });
     }
     node.events.add("coordinator", { kind: "fence-result", key, ok, detail });
   };
-  const done = doneUncommitted(node, fencing, wanted);
+  const done = fencing.results.find(wanted);
   if (done !== undefined) {
     done.alsoAsked.push(answer);
     return;
   }
-  const leastMs = planDelay(node, status, fencing, wanted);
+  const leastMs = fencing.delays.forPlan(wanted);
   const isAgainstHalf =
     isActing(node) && wanted.operation !== "on" && !status.isMember(wanted.target);
-  startFencing(node, fencing, {
+  fencing.requests.start({
     ...wanted,
     ...(wanted.operation === "on" ? { unfence: true } : {}),
     requestedBy: requesterOf(node.self),
@@ -68,7 +65,7 @@ export function fenceForPlan(
  */
 function delayOfHalf(
   node: ThisNode,
-  fencing: FencingState,
+  fencing: Fencing,
   plan: Plan | undefined,
   target: string,
   leastMs: Millis,
@@ -83,7 +80,7 @@ function delayOfHalf(
     .filter(({ current }) => current.nodes.some((name) => members.has(name)))
     .map(({ resource, current }) => ({ resource, role: current.role }));
   const turn = committedTurn(node) ?? localTurn(definition, active, own[0], other);
-  return fencing.turns.delay(node, target, turn, leastMs, { own, other });
+  return fencing.turns.delay(target, turn, leastMs, { own, other });
 }
 
 /**
@@ -109,39 +106,39 @@ export function fenceForQuorum(parts: NodeParts): void {
     return;
   if (!definition.choices.fencingEnabled || definition.fencing.devices.length === 0) return;
   const targets = view.quorum.needsDismissal;
-  if (targets.some((target) => fencing.stale.mayBeCountedOffBy(node, target))) {
-    dropAllWaiting(node, fencing);
+  if (targets.some((target) => fencing.stale.mayBeCountedOffBy(target))) {
+    fencing.open.withdrawAutomatic();
     node.events.add("cib", { kind: "may-be-dismissed" });
     return;
   }
   const isAfterBoot = view.quorum.reason === "may-be-outdated";
-  if (isAfterBoot && targets.length === 0) dropAllWaiting(node, fencing);
+  if (isAfterBoot && targets.length === 0) fencing.open.withdrawAutomatic();
   // This node could not lead even after the fencing (`raft.ts`, rule 6 b).
   if (!isAfterBoot && (!peers.ownReport.hasHadQuorum || node.incarnations.size === 0)) return;
   for (const target of targets) {
     const key = `quorum-${target}`;
     if (
       isSpared(node, node.silenceOf(target)) ||
-      fencing.asked.has(key) ||
-      fencing.uncommitted.some((each) => each.record.target === target)
+      fencing.open.get(key) !== undefined ||
+      fencing.results.records().some((each) => each.target === target)
     ) {
       continue;
     }
     const turn =
       committedTurn(node) ?? localTurn(definition, executor.leftActive(), node.self, targets);
     const leastMs = Math.max(
-      backOff(fencing, { target, operation: "off" }),
-      listenDelay(node, fencing),
-      isAfterBoot ? startupLeft(node, fencing) : 0,
+      fencing.failures.backOff({ target, operation: "off" }),
+      fencing.delays.listening(),
+      isAfterBoot ? fencing.delays.startup() : 0,
     );
-    startFencing(node, fencing, {
+    fencing.requests.start({
       key,
       target,
       operation: fencingOperation(definition),
       reason: `this side has quorum only once ${target} is certainly off`,
       requestedBy: requesterOf(node.self),
       timeoutMs: fencingTimeout(definition),
-      delayMs: fencing.turns.delay(node, target, turn, leastMs),
+      delayMs: fencing.turns.delay(target, turn, leastMs),
       answer: () => undefined,
     });
   }

@@ -1,5 +1,6 @@
 import { errorText } from "../core/error-text.ts";
 import { note } from "../core/note.ts";
+import type { Instant } from "../core/units.ts";
 import { lastOperations } from "../health/last-operations.ts";
 import type { ResourceFacts } from "../health/planned-stops.ts";
 import type { Plan } from "../model/reports/plan.ts";
@@ -24,22 +25,35 @@ export function judgeSettled(parts: NodeParts): void {
 }
 
 /** Judges the health when a wait has ended, or when the cluster does not settle. */
-export function reconcileHealth(parts: NodeParts): void {
-  const { node, reports } = parts;
-  const { coordinator } = parts.planning;
-  if (!isResponsible(parts)) {
-    reports.outages.reset();
-    return;
+export class HealthWatch {
+  readonly #parts: NodeParts;
+
+  constructor(parts: NodeParts) {
+    this.#parts = parts;
   }
-  if (!reports.outages.takeDue(node.now, coordinator.settled)) return;
-  if (coordinator.settled) judgeSettled(parts);
-  else if (node.by === undefined) judge(parts, undefined, false);
-  // The resources of a daemon that restarts keep running.
-  else if (parts.peers.restarts.awaited.size === 0) {
-    requestPorts(parts).whatIf(statusQuestion(parts), (plan) => {
-      if ((plan ?? coordinator.planProblem) !== undefined && !coordinator.settled)
-        judge(parts, plan, false);
-    });
+
+  reconcile(): void {
+    const parts = this.#parts;
+    const { node, reports } = parts;
+    const { coordinator } = parts.planning;
+    if (!isResponsible(parts)) {
+      reports.outages.reset();
+      return;
+    }
+    if (!reports.outages.takeDue(node.now, coordinator.settled)) return;
+    if (coordinator.settled) judgeSettled(parts);
+    else if (node.by === undefined) judge(parts, undefined, false);
+    // The resources of a daemon that restarts keep running.
+    else if (parts.peers.restarts.awaited.size === 0) {
+      requestPorts(parts).whatIf(statusQuestion(parts), (plan) => {
+        if ((plan ?? coordinator.planProblem) !== undefined && !coordinator.settled)
+          judge(parts, plan, false);
+      });
+    }
+  }
+
+  nextDeadline(): Instant | undefined {
+    return this.#parts.reports.outages.nextDeadline();
   }
 }
 

@@ -89,7 +89,7 @@ export type ArbitrationOutput =
 
 /**
  * A side that delays its claim polls the register at this interval, so that it releases its resources soon after
- * losing. The winner relies on this (`release-time.ts`).
+ * losing. The winner relies on this (`release-waits.ts`).
  */
 export const LOOK_AGAIN_MS: Millis = 50;
 

@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
 import { emptyCib } from "../../src/cib/apply-command.ts";
 import type { ThisNode } from "../../src/controller/contracts/this-node.ts";
-import { settleDepartures } from "../../src/controller/fencing/departures.ts";
-import type { FencingState } from "../../src/controller/fencing/fencing-state.ts";
+import { Departures } from "../../src/controller/fencing/departures.ts";
 import { Overlaps } from "../../src/controller/fencing/overlaps.ts";
 import { CollectedStatus } from "../../src/controller/state/collected-status.ts";
 import type { Cib, FencingRecord } from "../../src/model/cluster/cib.ts";
@@ -33,13 +32,16 @@ function bystander() {
         ["b", 1],
       ]),
   };
-  const fencing = {
-    overlaps: new Overlaps(),
-    recordedLeaves: new Map(),
-  } as unknown as FencingState;
+  const node = { ...core, cib: emptyCib() };
+  const facts = node as unknown as ThisNode;
+  const departures = new Departures({
+    node: facts,
+    status,
+    overlaps: new Overlaps(facts),
+  } as never);
   const read = (cib: Partial<Cib>) => {
-    const node = { ...core, cib: { ...emptyCib(), ...cib } } as unknown as ThisNode;
-    settleDepartures(node, status, fencing);
+    node.cib = { ...emptyCib(), ...cib };
+    departures.update();
     return status.departure("c");
   };
   return { core, status, read };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { keptBy } from "../../src/controller/contracts/kept-resources.ts";
+import { keptBy } from "../../src/controller/contracts/surplus-copies.ts";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "../policy/planned-cluster.ts";
 

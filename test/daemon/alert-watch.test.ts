@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { keptNote } from "../../src/controller/contracts/kept-resources.ts";
+import { keptNote } from "../../src/controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import { note } from "../../src/core/note.ts";
 import {

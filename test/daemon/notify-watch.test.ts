@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { keptNote } from "../../src/controller/contracts/kept-resources.ts";
+import { keptNote } from "../../src/controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
 import { note } from "../../src/core/note.ts";
 import type { WatchedNode } from "../../src/daemon/alerts/alert-watch.ts";

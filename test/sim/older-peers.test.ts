@@ -4,7 +4,10 @@ import { withOlderNodes } from "./earlier-peers.ts";
 import { OutageCluster, type OutageSetup } from "./outage-cluster.ts";
 
 const UNFENCED = { fencing: "", properties: "fencing-enabled: false" };
-const WATCHDOG = { fencing: "", properties: "fencing-enabled: true, fencing-watchdog-timeout: 10s" };
+const WATCHDOG = {
+  fencing: "",
+  properties: "fencing-enabled: true, fencing-watchdog-timeout: 10s",
+};
 const KINDS: [string, OutageSetup][] = [
   ["devices", {}],
   ["no fencing", UNFENCED],
@@ -31,7 +34,9 @@ describe("without a completed upgrade", () => {
       const { daemon, exitReason, boots, disk } = site.cluster.host(name);
       expect({ daemon, exitReason }).toEqual({ exitReason: expect.stringMatching(SKIPPED) });
       expect(boots).toBe(site.cluster.host("node3").boots);
-      expect(loadRaftState(disk.contents())).toMatchObject({ state: { hard: { term: 0 }, entries: [] } });
+      expect(loadRaftState(disk.contents())).toMatchObject({
+        state: { hard: { term: 0 }, entries: [] },
+      });
     }
     expect(site.cluster.trace.lines().join("\n")).toContain("daemon exits (100)");
     expect(site.holders()).toEqual([]);

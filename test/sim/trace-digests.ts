@@ -30,7 +30,10 @@ export function fixedRuns(from: number, count: number): FixedRun[] {
     { name: `edits ${seed}`, play: (wrap: Wrap) => simulateEdits({ seed, wrap }) },
     ...selectCases("2", seed).map((each) => ({
       name: `links ${each.id}`,
-      play: (wrap: Wrap) => tryLinks(each, { wrap }),
+      play: (wrap: Wrap) => {
+        const [problem] = tryLinks(each, { wrap }).problems;
+        if (problem !== undefined) throw new Error(problem);
+      },
     })),
   ]);
 }

@@ -1,10 +1,8 @@
 import type { Instant } from "../../core/units.ts";
 import type { SeatSupport } from "../../membership/seats.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { Planning } from "../planning/node-planning.ts";
-import type { CollectedStatus } from "../state/collected-status.ts";
 import { AdmissionRecords } from "./admission-records.ts";
 import { ProbeMarks } from "./probe-marks.ts";
 import { Sightings } from "./sightings.ts";
@@ -22,23 +20,31 @@ import { WaitingNodes } from "./waiting-nodes.ts";
  * report, however late it is relayed (`admission-records.ts`).
  */
 export class Admission {
+  readonly #node: ThisNode;
+  readonly #peers: Peers;
+  readonly #planning: Planning;
   readonly #marks = new ProbeMarks();
   readonly #sightings = new Sightings();
   readonly #records = new AdmissionRecords();
   readonly waiting: WaitingNodes;
   #support: SeatSupport = "unknown";
 
-  constructor(node: NodeFacts, peers: Peers, status: () => CollectedStatus) {
-    this.waiting = new WaitingNodes(node, peers, status);
+  constructor(node: ThisNode, peers: Peers, planning: Planning) {
+    this.#node = node;
+    this.#peers = peers;
+    this.#planning = planning;
+    this.waiting = new WaitingNodes(node, peers, () => planning.coordinator.status);
   }
 
   nextDeadline(): Instant | undefined {
     return this.#sightings.nextDeadline();
   }
 
-  /** To be called after every step. */
-  reconcile(node: ThisNode, peers: Peers, { coordinator, executor }: Planning): void {
-    const support = peers.releases.seatSupport(node);
+  reconcile(): void {
+    const node = this.#node;
+    const peers = this.#peers;
+    const { coordinator, executor } = this.#planning;
+    const support = peers.versions.seatSupport();
     if (support !== this.#support) node.events.add("membership", { kind: "seats", support });
     this.#support = support;
     const nodes = [...peers.restarts.awaited.keys()];
@@ -50,5 +56,6 @@ export class Admission {
     peers.ownReport.reconcile(node, peers.membership, executor);
     this.#sightings.reconcile(node, peers, coordinator.status, isUsed);
     if (isUsed) this.#records.reconcile(node, coordinator.status);
+    this.waiting.learnIncarnations();
   }
 }

@@ -39,7 +39,7 @@ export class WaitingNodes {
   get #isUsed(): boolean {
     const node = this.#node;
     const { fencingEnabled } = node.definition.choices;
-    return fencingEnabled && isDc(node) && this.#peers.releases.seatSupport(node) === "all";
+    return fencingEnabled && isDc(node) && this.#peers.versions.seatSupport() === "all";
   }
 
   /** The members whose admission is not committed yet. */

@@ -15,6 +15,7 @@ import { isDc } from "../contracts/node-facts.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { type InputWait, waitFor } from "../holds/hold-rules.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
 import { WATCHDOG } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { coveringIn, namesOf } from "./block-coverage.ts";
@@ -37,6 +38,7 @@ const RECORD_INTERVAL_MS: Millis = 1_000;
 export class ClusterBlocks {
   readonly haveRun = new RunConfigurations();
   readonly #node: ThisNode;
+  readonly #coordinator: Coordinator;
   readonly #status: CollectedStatus;
   /** The ids of absent nodes' blocks that the next record omits. */
   readonly #confirmed = new Set<string>();
@@ -44,9 +46,10 @@ export class ClusterBlocks {
   #dueAt: Instant = 0;
   #followed: Cib | undefined;
 
-  constructor(node: ThisNode, status: CollectedStatus) {
+  constructor(node: ThisNode, coordinator: Coordinator) {
     this.#node = node;
-    this.#status = status;
+    this.#coordinator = coordinator;
+    this.#status = coordinator.status;
   }
 
   /** The current blocks of all nodes. */
@@ -95,8 +98,10 @@ export class ClusterBlocks {
     return wait && { ...wait, resources: blocks.map(({ resource }) => resource), apply };
   }
 
-  /** Rules 4 and 5. To be called after every step. */
-  settle(plan: Plan | undefined, isPlanDelayed: boolean): void {
+  /** Rules 4 and 5. */
+  reconcile(): void {
+    const { plan, runner, settled } = this.#coordinator;
+    const isPlanDelayed = runner.isIdle && !settled;
     const node = this.#node;
     if (node.cib !== this.#followed) this.#follow();
     if (!isDc(node)) this.#confirmed.clear();

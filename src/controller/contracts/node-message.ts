@@ -11,10 +11,10 @@ import type { Hold } from "../../model/reports/hold-catalogue.ts";
 import type { NodeCommand } from "../../transition/transition-events.ts";
 import type { StandingCause } from "../timeline/incident-recorder.ts";
 import type { DeviceMessage } from "./device-message.ts";
-import type { KeptResource } from "./kept-resources.ts";
 import { hasMessageShape } from "./message-shape.ts";
 import type { RecoveryMessage } from "./recovery-message.ts";
 import type { StatusDelta } from "./status-delta.ts";
+import type { KeptResource } from "./surplus-copies.ts";
 
 /** A coordinator role: the DC of a term, or the acting coordinator of a minority. */
 export interface Coordination {

@@ -1,14 +1,9 @@
 import { markOutdated } from "../../cib/agent-records.ts";
 import { RAFT_DEFAULTS, type TakeoverPorts } from "../../consensus/raft-types.ts";
-import { earliest } from "../../core/timers.ts";
-import type { Instant } from "../../core/units.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import { votingRules } from "../settings/voting-rules.ts";
 import { ActiveDefinition } from "./active-definition.ts";
 import { DefinitionNews } from "./definition-gossip.ts";
-import type { Listening } from "./listening.ts";
-import { nextAddressSwitch } from "./moved-nodes.ts";
-import { OfflineSettings } from "./offline-settings.ts";
 import { ReplicatedCib } from "./replicated-cib.ts";
 import { isUserChange } from "./state-recovery.ts";
 import { withEntries } from "./yielded-state.ts";
@@ -17,7 +12,6 @@ import { withEntries } from "./yielded-state.ts";
 export class ClusterDefinition {
   readonly store: ReplicatedCib;
   readonly active: ActiveDefinition;
-  readonly offline: OfflineSettings;
   readonly news = new DefinitionNews();
 
   constructor(
@@ -34,10 +28,5 @@ export class ClusterDefinition {
       stored,
     );
     this.active = new ActiveDefinition(self, definition, offline);
-    this.offline = new OfflineSettings(offline);
-  }
-
-  nextDeadline(listening: Listening): Instant | undefined {
-    return earliest([this.store.nextDeadline(), nextAddressSwitch(listening, this.active)]);
   }
 }

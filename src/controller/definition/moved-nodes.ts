@@ -24,7 +24,7 @@ const TURN_MS: Millis = 10_000;
  * alternates between both sets. A DC that needed the file commits it, provided that only addresses
  * differ.
  */
-export function settleMoved(
+export function reconcileMoved(
   node: ThisNode,
   activeDefinition: ActiveDefinition,
   store: ReplicatedCib,
@@ -76,17 +76,36 @@ function switchAddresses(
   node.out.push({ kind: "messaging", command: { kind: "configure", config } });
 }
 
-export function nextAddressSwitch(
-  listening: Listening,
-  activeDefinition: ActiveDefinition,
-): Instant | undefined {
-  return activeDefinition.turns === undefined
-    ? undefined
-    : listening.until + activeDefinition.turns * TURN_MS;
+/** Alternates between the committed addresses and those of the local file, until peers answer at either. */
+export class AddressTurns {
+  readonly #node: ThisNode;
+  readonly #listening: Listening;
+  readonly #active: ActiveDefinition;
+  readonly #store: ReplicatedCib;
+
+  constructor(
+    node: ThisNode,
+    listening: Listening,
+    { active, store }: { readonly active: ActiveDefinition; readonly store: ReplicatedCib },
+  ) {
+    this.#node = node;
+    this.#listening = listening;
+    this.#active = active;
+    this.#store = store;
+  }
+
+  nextDeadline(): Instant | undefined {
+    const { turns } = this.#active;
+    return turns === undefined ? undefined : this.#listening.until + turns * TURN_MS;
+  }
+
+  reconcile(): void {
+    if (this.#node.now >= (this.nextDeadline() ?? Number.POSITIVE_INFINITY))
+      alternateAddresses(this.#node, this.#listening, this.#active, this.#store);
+  }
 }
 
-/** Call this at the time that `nextAddressSwitch` returns. */
-export function alternateAddresses(
+function alternateAddresses(
   node: ThisNode,
   listening: Listening,
   activeDefinition: ActiveDefinition,

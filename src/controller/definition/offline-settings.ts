@@ -2,7 +2,6 @@ import { reportOf } from "../../cib/record-access.ts";
 import { RECORDS } from "../../cib/records.ts";
 import { withStoppedValues } from "../../config/edit/stopped-values.ts";
 import { note } from "../../core/note.ts";
-import type { NodeSettings } from "../../model/definition/definition.ts";
 import {
   STOPPED_PATHS,
   type StoppedPath,
@@ -12,6 +11,7 @@ import {
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
+import type { ActiveDefinition } from "./active-definition.ts";
 
 /** Whether all members have reported that they were started with this value. */
 export function isUsedByAll(status: CollectedStatus, path: StoppedPath, value: string): boolean {
@@ -26,22 +26,31 @@ export function isUsedByAll(status: CollectedStatus, path: StoppedPath, value: s
  * and the DC commits a value once all members use it.
  */
 export class OfflineSettings {
+  readonly #node: ThisNode;
+  readonly #status: CollectedStatus;
+  readonly #active: ActiveDefinition;
   readonly #values: readonly (readonly [StoppedPath, string])[];
   /** The term and the base version of the last proposal. */
   #proposed = "";
 
-  constructor(values: StoppedValues) {
+  constructor(
+    node: ThisNode,
+    status: CollectedStatus,
+    active: ActiveDefinition,
+    values: StoppedValues,
+  ) {
+    this.#node = node;
+    this.#status = status;
+    this.#active = active;
     this.#values = STOPPED_PATHS.flatMap((path) => {
       const value = values[path];
       return value === undefined ? [] : [[path, value] as const];
     });
   }
 
-  reconcile(
-    node: ThisNode,
-    status: CollectedStatus,
-    moved: readonly NodeSettings[] | undefined,
-  ): void {
+  reconcile(): void {
+    const node = this.#node;
+    const { moved } = this.#active;
     const own = moved?.find(({ name }) => name === node.self);
     node.records.publish(RECORDS.movedAddresses, own?.addresses);
     for (const [path, value] of this.#values) {
@@ -54,12 +63,13 @@ export class OfflineSettings {
         const message = `this node uses ${path}=${value}, which was set while it was stopped; the other nodes need the same value`;
         node.out.push(note("info", "offline-setting", message));
       }
-      if (differs && isDc(node) && isUsedByAll(status, path, value))
-        this.#commit(node, path, value);
+      if (differs && isDc(node) && isUsedByAll(this.#status, path, value))
+        this.#commit(path, value);
     }
   }
 
-  #commit(node: ThisNode, path: StoppedPath, value: string): void {
+  #commit(path: StoppedPath, value: string): void {
+    const node = this.#node;
     const base = node.cib.definition;
     const attempt = `${node.by?.term} ${base?.version}`;
     if (base === undefined || attempt === this.#proposed) return;

@@ -23,11 +23,13 @@ interface Call {
  * It therefore begins only after a fresh round trip to the sender.
  */
 export class DelegatedCalls {
+  readonly #node: ThisNode;
   /** By local run id. */
   readonly #calls = new Map<number, Call>();
   readonly #nextRunId: () => number;
 
-  constructor(nextRunId: () => number) {
+  constructor(node: ThisNode, nextRunId: () => number) {
+    this.#node = node;
     this.#nextRunId = nextRunId;
   }
 
@@ -39,33 +41,34 @@ export class DelegatedCalls {
     );
   }
 
-  receive(node: ThisNode, from: string, message: DeviceMessage): void {
+  receive(from: string, message: DeviceMessage): void {
     if (message.step === "call") {
-      const [incarnation, beginBy] = [node.incarnations.get(from), node.now + BEGIN_MS];
+      const [incarnation, beginBy] = [this.#node.incarnations.get(from), this.#node.now + BEGIN_MS];
       const phase = isOrder(message.command) ? "received" : "approved";
       this.#calls.set(this.#nextRunId(), { from, incarnation, message, beginBy, phase });
     }
     for (const [runId, call] of this.#calls) {
       if (call.from !== from || call.message.key !== message.key) continue;
-      if (message.step === "cancel") this.#abort(node, runId, "cancelled");
+      if (message.step === "cancel") this.#abort(runId, "cancelled");
       else if (message.step === "go" && call.phase === "ready") call.phase = "approved";
     }
   }
 
   /** Reports the result of a local process; returns false if the call was not delegated to this node. */
-  done(node: ThisNode, runId: number, outcome: DeviceOutcome): boolean {
+  done(runId: number, outcome: DeviceOutcome): boolean {
     const call = this.#calls.get(runId);
     if (call !== undefined)
-      node.send(call.from, { t: "device", key: call.message.key, step: "result", outcome });
+      this.#node.send(call.from, { t: "device", key: call.message.key, step: "result", outcome });
     return this.#calls.delete(runId);
   }
 
-  settle(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     for (const [runId, call] of this.#calls) {
       const { from, phase, message } = call;
       const isFollowed = follows(node, call);
       if (phase === "running" ? !isFollowed : node.now >= call.beginBy) {
-        this.#abort(node, runId, `${node.self} cannot confirm that ${from} is the DC`);
+        this.#abort(runId, `${node.self} cannot confirm that ${from} is the DC`);
       } else if (isFollowed && phase === "received") {
         call.phase = "ready";
         node.send(from, { t: "device", key: message.key, step: "ready" });
@@ -76,9 +79,10 @@ export class DelegatedCalls {
     }
   }
 
-  #abort(node: ThisNode, runId: number, detail: string): void {
-    if (this.#calls.get(runId)?.phase === "running") node.out.push({ kind: "kill-device", runId });
-    this.done(node, runId, { ok: false, detail });
+  #abort(runId: number, detail: string): void {
+    if (this.#calls.get(runId)?.phase === "running")
+      this.#node.out.push({ kind: "kill-device", runId });
+    this.done(runId, { ok: false, detail });
   }
 }
 

@@ -47,6 +47,7 @@ interface Call {
  * `DelegatedCalls` is the other end.
  */
 export class DeviceCalls {
+  readonly #node: ThisNode;
   readonly callers = new DeviceCallers();
   readonly #calls = new Map<string, Call>();
   /** Cancelled calls that may still run on a member. Their devices get no other call. */
@@ -54,66 +55,74 @@ export class DeviceCalls {
   /** By target and device: the node whose `off` succeeded in the present fencing. */
   readonly #switchedBy = new Map<string, Map<string, string>>();
 
+  constructor(node: ThisNode) {
+    this.#node = node;
+  }
+
   nextDeadline(): Instant | undefined {
     const answers = [...this.#calls.values()].map(answerDue);
     return earliest([...answers, ...[...this.#ending.values()].map(({ until }) => until)]);
   }
 
-  run(node: ThisNode, command: DeviceCommand, wanted: string | undefined): void {
+  run(command: DeviceCommand, wanted: string | undefined): void {
+    const node = this.#node;
     const via =
       wanted ?? (command.onTarget || LOCAL_AGENTS.test(command.agent) ? node.self : undefined);
     const call: Call = { command, via, since: node.now, failures: [], attempt: undefined };
     this.#calls.set(keyOf(node, command.runId), call);
-    this.#start(node, call);
+    this.#start(call);
   }
 
-  kill(node: ThisNode, runId: number): void {
+  kill(runId: number): void {
+    const node = this.#node;
     const call = this.#calls.get(keyOf(node, runId));
     this.#calls.delete(keyOf(node, runId));
     if (call?.attempt === undefined) return;
     const { caller, since } = call.attempt;
     if (node.now - since >= Math.min(SLOW_MS, call.command.timeoutMs / 2))
       this.callers.record(node.now, call.command, caller, "slow");
-    this.#cancel(node, call.command, caller);
+    this.#cancel(call.command, caller);
   }
 
   /** Takes the result of a local process. */
-  done(node: ThisNode, runId: number, outcome: DeviceOutcome): void {
-    this.receive(node, node.self, {
+  done(runId: number, outcome: DeviceOutcome): void {
+    this.receive(this.#node.self, {
       t: "device",
-      key: keyOf(node, runId),
+      key: keyOf(this.#node, runId),
       step: "result",
       outcome,
     });
   }
 
-  receive(node: ThisNode, from: string, message: DeviceMessage): void {
+  receive(from: string, message: DeviceMessage): void {
     const { key } = message;
     if (message.step === "result") this.#ending.delete(`${from} ${key}`);
     const call = this.#calls.get(key);
     if (call?.attempt?.caller !== from) return;
-    if (message.step === "result") this.#answered(node, call, from, message.outcome);
-    else if (message.step === "ready") node.send(from, { t: "device", key, step: "go" });
+    if (message.step === "result") this.#answered(call, from, message.outcome);
+    else if (message.step === "ready") this.#node.send(from, { t: "device", key, step: "go" });
   }
 
   fencingEnded(target: string): void {
     this.#switchedBy.delete(target);
   }
 
-  settle(node: ThisNode): void {
-    for (const [key, { until }] of this.#ending) if (until <= node.now) this.#ending.delete(key);
+  reconcile(): void {
+    for (const [key, { until }] of this.#ending)
+      if (until <= this.#node.now) this.#ending.delete(key);
     for (const call of this.#calls.values()) {
       const { attempt, command } = call;
-      const detail = reasonToAbandon(node, call);
-      if (attempt === undefined) this.#start(node, call);
+      const detail = reasonToAbandon(this.#node, call);
+      if (attempt === undefined) this.#start(call);
       else if (detail !== undefined) {
-        this.#cancel(node, command, attempt.caller);
-        this.#answered(node, call, attempt.caller, { ok: false, detail });
+        this.#cancel(command, attempt.caller);
+        this.#answered(call, attempt.caller, { ok: false, detail });
       }
     }
   }
 
-  #cancel(node: ThisNode, { runId, device }: DeviceCommand, caller: string): void {
+  #cancel({ runId, device }: DeviceCommand, caller: string): void {
+    const node = this.#node;
     if (caller === node.self) {
       node.out.push({ kind: "kill-device", runId });
       return;
@@ -124,12 +133,13 @@ export class DeviceCalls {
     node.send(caller, { t: "device", key, step: "cancel" });
   }
 
-  #start(node: ThisNode, call: Call): void {
+  #start(call: Call): void {
+    const node = this.#node;
     const { command, failures } = call;
     const { device, action, target, runId } = command;
-    const caller = this.#nextCaller(node, call);
+    const caller = this.#nextCaller(call);
     if (caller === undefined) {
-      this.#finish(node, call, failureOf(node, call));
+      this.#finish(call, failureOf(node, call));
       return;
     }
     if ([...this.#ending.values()].some((each) => each.device === device)) return;
@@ -143,7 +153,8 @@ export class DeviceCalls {
     node.out.push(note("info", "fencing-delegated", message, { target, device, caller }));
   }
 
-  #nextCaller(node: ThisNode, { command, via, since, failures }: Call): string | undefined {
+  #nextCaller({ command, via, since, failures }: Call): string | undefined {
+    const node = this.#node;
     // A node can unfence itself.
     const own = command.action === "on" && command.target === node.self ? [node.self] : [];
     const ranked = [...own, ...this.callers.ranked(node, command)];
@@ -161,7 +172,7 @@ export class DeviceCalls {
     return this.#switchedBy.get(target)?.get(device);
   }
 
-  #answered(node: ThisNode, call: Call, caller: string, said: DeviceOutcome): void {
+  #answered(call: Call, caller: string, said: DeviceOutcome): void {
     const { command } = call;
     const { target, device, action, agent } = command;
     const switcher = this.#switcher(command) ?? caller;
@@ -172,21 +183,21 @@ export class DeviceCalls {
         ? { ok: false, detail: `only ${switcher}, which gave the order, can verify it` }
         : said;
     const hasAnswered = outcome.ok || outcome.unsupported === true;
-    this.callers.record(node.now, command, caller, hasAnswered ? "answered" : "failed");
+    this.callers.record(this.#node.now, command, caller, hasAnswered ? "answered" : "failed");
     call.attempt = undefined;
     if (outcome.ok && action === "off") {
       this.#switchedBy.set(target, new Map(this.#switchedBy.get(target)).set(device, caller));
     }
-    if (hasAnswered) this.#finish(node, call, outcome);
+    if (hasAnswered) this.#finish(call, outcome);
     else {
       call.failures.push({ ...outcome, caller });
-      this.#start(node, call);
+      this.#start(call);
     }
   }
 
-  #finish(node: ThisNode, { command: { runId } }: Call, outcome: DeviceOutcome): void {
-    this.#calls.delete(keyOf(node, runId));
-    node.events.add("fencer", { kind: "device-done", runId, outcome });
+  #finish({ command: { runId } }: Call, outcome: DeviceOutcome): void {
+    this.#calls.delete(keyOf(this.#node, runId));
+    this.#node.events.add("fencer", { kind: "device-done", runId, outcome });
   }
 }
 

@@ -8,13 +8,15 @@ import {
   proofOf,
   switchesPower,
 } from "../../fencing/device-use.ts";
+import type { Fencer } from "../../fencing/fencer.ts";
 import { hostCheckOf } from "../../model/definition/device-targets.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
+import type { KnownFenceAgents } from "../settings/fencer-settings.ts";
 import { withAgentFacts } from "../settings/fencer-settings.ts";
 import { callersFor } from "./device-callers.ts";
-import { askDevices, type DeviceAccess } from "./device-questions.ts";
+import type { DeviceQueries } from "./device-queries.ts";
 import { ROUTINE_CALLERS, type SurveyAnswer } from "./device-survey.ts";
 
 const NEVER: Instant = Number.POSITIVE_INFINITY;
@@ -28,6 +30,13 @@ const RETRY_MS = { min: 5_000, max: 300_000 } as const;
 
 export interface DeviceCheck extends SurveyAnswer {
   readonly at: Instant;
+}
+
+/** The parts of fencing that the checks use. */
+interface DeviceAccess {
+  readonly agents: KnownFenceAgents;
+  readonly fencer: Fencer;
+  readonly queries: DeviceQueries;
 }
 
 /** One device for one node. */
@@ -49,13 +58,28 @@ interface Subject {
  * role, when the node or a caller joins, when the device changes or fails a fencing, and every `check-interval`.
  */
 export class DeviceChecks {
+  readonly #node: ThisNode;
+  readonly #fencing: DeviceAccess;
   #subjects = new Map<string, Subject>();
   /** The devices with a query in progress. */
   readonly #asking = new Set<string>();
   #facts: readonly unknown[] = [];
-  dueAt: Instant = NEVER;
+  #dueAt: Instant = NEVER;
+  #revision = 0;
+
+  constructor(node: ThisNode, fencing: DeviceAccess) {
+    this.#node = node;
+    this.#fencing = fencing;
+  }
+
   /** Changes with every answer. */
-  revision = 0;
+  get revision(): number {
+    return this.#revision;
+  }
+
+  nextDeadline(): Instant {
+    return this.#dueAt;
+  }
 
   /** The representative result of a device: a failure, if there is one. */
   last(device: string): DeviceCheck | undefined {
@@ -85,38 +109,39 @@ export class DeviceChecks {
   }
 
   /** Makes the checks for a node due. */
-  repeat(node: ThisNode, target: string): void {
+  repeat(target: string): void {
     for (const subject of this.#subjects.values()) {
-      if (subject.use.target === target) subject.dueAt = node.now;
+      if (subject.use.target === target) subject.dueAt = this.#node.now;
     }
-    this.dueAt = node.now;
+    this.#dueAt = this.#node.now;
   }
 
   /** Returns the function that records the answers to a query that starts now. */
-  recorder(node: ThisNode, target: string): (answers: readonly SurveyAnswer[]) => void {
+  recorder(target: string): (answers: readonly SurveyAnswer[]) => void {
     const subjects = [...this.#subjects.values()].filter(({ use }) => use.target === target);
-    const incarnation = node.members().get(target);
+    const incarnation = this.#node.members().get(target);
     return (answers) => {
       for (const subject of subjects) {
         const answer = answers.find(({ device }) => device === subject.use.device.name);
-        if (answer && subject.incarnation === incarnation) this.#record(node, subject, answer);
+        if (answer && subject.incarnation === incarnation) this.#record(subject, answer);
       }
-      this.dueAt = node.now;
+      this.#dueAt = this.#node.now;
     };
   }
 
-  settle(node: ThisNode, fencing: DeviceAccess): void {
-    const facts = [node.view, node.definition, node.by, fencing.agentFacts];
-    if (facts.some((each, i) => each !== this.#facts[i])) this.#update(node, fencing);
-    else if (node.now < this.dueAt) return;
+  reconcile(): void {
+    const node = this.#node;
+    const facts = [node.view, node.definition, node.by, this.#fencing.agents.agentFacts];
+    if (facts.some((each, i) => each !== this.#facts[i])) this.#update();
+    else if (node.now < this.#dueAt) return;
     this.#facts = facts;
-    this.dueAt = NEVER;
-    const mustYield = isFailingOver(node, fencing);
+    this.#dueAt = NEVER;
+    const mustYield = isFailingOver(node, this.#fencing);
     for (const subject of [...this.#subjects.values()].sort((a, b) => a.dueAt - b.dueAt)) {
       if (this.#asking.has(subject.use.device.name)) continue;
       if (mustYield) subject.dueAt = Math.max(subject.dueAt, node.now + POSTPONE_MS);
-      if (subject.dueAt <= node.now) this.#ask(node, fencing, subject);
-      else this.dueAt = Math.min(this.dueAt, subject.dueAt);
+      if (subject.dueAt <= node.now) this.#ask(subject);
+      else this.#dueAt = Math.min(this.#dueAt, subject.dueAt);
     }
   }
 
@@ -124,10 +149,11 @@ export class DeviceChecks {
     return [...this.#subjects.values()].filter(({ use }) => use.device.name === device);
   }
 
-  #update(node: ThisNode, fencing: DeviceAccess): void {
+  #update(): void {
+    const node = this.#node;
     const before = this.#subjects;
     this.#subjects = new Map();
-    for (const use of isDc(node) ? usesToCheck(node, fencing) : []) {
+    for (const use of isDc(node) ? usesToCheck(node, this.#fencing) : []) {
       const { name, agent, params, options } = use.device;
       const key = JSON.stringify([
         name,
@@ -160,20 +186,21 @@ export class DeviceChecks {
     }
   }
 
-  #ask(node: ThisNode, fencing: DeviceAccess, subject: Subject): void {
+  #ask(subject: Subject): void {
     const [name, target] = [subject.use.device.name, subject.use.target];
     // This deadline applies if a fencing cancels the call.
-    subject.dueAt = node.now + POSTPONE_MS;
-    const record = this.recorder(node, target);
+    subject.dueAt = this.#node.now + POSTPONE_MS;
+    const record = this.recorder(target);
     const question = { key: `check ${name}`, target, devices: [name], timeoutMs: TIMEOUT_MS };
     this.#asking.add(name);
-    askDevices(node, fencing, question, (answers) => {
+    this.#fencing.queries.ask(question, (answers) => {
       this.#asking.delete(name);
       record(answers);
     });
   }
 
-  #record(node: ThisNode, subject: Subject, answer: SurveyAnswer): void {
+  #record(subject: Subject, answer: SurveyAnswer): void {
+    const node = this.#node;
     const { now } = node;
     const { device, ok, power, failsFrom } = answer;
     const wasFailing = this.last(device)?.ok === false;
@@ -194,7 +221,7 @@ export class DeviceChecks {
         ? NEVER
         : retryPause((now - subject.failingSince) * (failsFrom?.length ?? 1));
     subject.dueAt = now + Math.min(retryMs, checkInterval(subject.use.device) ?? NEVER);
-    this.revision += 1;
+    this.#revision += 1;
     node.out.push({ kind: "changed" });
     if (wasFailing === (this.last(device)?.ok === false)) return;
     const news = wasFailing ? "answers again" : `fails its check: ${answer.detail}`;
@@ -210,7 +237,7 @@ export function retryPause(ageMs: Millis): Millis {
 
 /** Each device for each member. A device without members is asked about one absent node. */
 function usesToCheck(node: ThisNode, fencing: DeviceAccess): DeviceUse[] {
-  const settings = withAgentFacts(node, fencing);
+  const settings = withAgentFacts(node, fencing.agents);
   const uses = node.definition.nodes.flatMap(({ name }) => levelsFor(settings, name).flat());
   return settings.devices.flatMap((device) => {
     if (proofOf(device) !== "state" || checkInterval(device) === undefined) return [];

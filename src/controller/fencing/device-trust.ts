@@ -17,32 +17,38 @@ interface Verdict {
  * since the DC may be the next node to be fenced.
  */
 export class DeviceTrust {
+  readonly #node: ThisNode;
   /** Verdicts that are not in the CIB yet. */
   readonly #unrecorded = new Map<string, Verdict>();
 
+  constructor(node: ThisNode) {
+    this.#node = node;
+  }
+
   /** Distrust applies at once. Trust returns only with its commit, when it holds for the next DC too. */
-  isDistrusted(node: NodeFacts, device: string, target: string): boolean {
+  isDistrusted(device: string, target: string): boolean {
     return (
       this.#unrecorded.get(`${target} ${device}`)?.isDistrusted === true ||
-      hasRecord(node, device, target)
+      hasRecord(this.#node, device, target)
     );
   }
 
-  distrust(node: ThisNode, device: string, target: string): void {
-    const wasDistrusted = this.isDistrusted(node, device, target);
+  distrust(device: string, target: string): void {
+    const wasDistrusted = this.isDistrusted(device, target);
     this.#unrecorded.set(`${target} ${device}`, { device, target, isDistrusted: true });
     if (wasDistrusted) return;
     const { message, hint } = warning("FENCE_DEVICE_DISTRUSTED", { device, target });
-    node.out.push(note("error", "fencing-lie", message, { node: target, device, hint }));
+    this.#node.out.push(note("error", "fencing-lie", message, { node: target, device, hint }));
   }
 
-  restore(node: ThisNode, device: string, target: string): void {
+  restore(device: string, target: string): void {
     this.#unrecorded.set(`${target} ${device}`, { device, target, isDistrusted: false });
     const message = `the fencing device ${device} reports ${target} as on, and is trusted again`;
-    node.out.push(note("info", "fence-device", message, { device }));
+    this.#node.out.push(note("info", "fence-device", message, { device }));
   }
 
-  settle(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     for (const [key, { device, target, isDistrusted }] of this.#unrecorded) {
       const record = RECORDS.distrusted.of(device);
       const isSettled =

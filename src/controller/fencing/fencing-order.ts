@@ -4,9 +4,9 @@ import { RECORDS } from "../../cib/records.ts";
 import type { Millis } from "../../core/units.ts";
 import { delayOf, levelsFor } from "../../fencing/device-use.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import type { Plan } from "../../model/reports/plan.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
 import {
   compareShares,
   PRIORITY_DELAY_MS,
@@ -35,9 +35,18 @@ const FIRST_STEP = 2;
  * for example during a live migration or while a resource is active on both.
  */
 export class FencingOrder {
+  readonly #node: ThisNode;
+  readonly #coordinator: Coordinator;
   #facts: readonly unknown[] = [];
 
-  settle(node: ThisNode, plan: Plan | undefined): void {
+  constructor(node: ThisNode, coordinator: Coordinator) {
+    this.#node = node;
+    this.#coordinator = coordinator;
+  }
+
+  reconcile(): void {
+    const node = this.#node;
+    const { plan } = this.#coordinator;
     const facts = [plan, node.cib, node.view];
     if (plan === undefined || !isDc(node) || facts.every((each, i) => each === this.#facts[i]))
       return;

@@ -36,11 +36,17 @@ export interface Sides {
  * side's attempt. Both sides count from the end of the grace period, with the same committed times.
  */
 export class FencingTurns {
+  readonly #node: ThisNode;
   /** By target. Undefined for a target that is known to be off, and so takes no turns. */
   readonly #schedules = new Map<string, Schedule | undefined>();
 
+  constructor(node: ThisNode) {
+    this.#node = node;
+  }
+
   /** The delay of an attempt that must wait at least `leastMs`. The fencer adds the device's own delay. */
-  delay(node: ThisNode, target: string, turn: Turn, leastMs: Millis, sides?: Sides): Millis {
+  delay(target: string, turn: Turn, leastMs: Millis, sides?: Sides): Millis {
+    const node = this.#node;
     if (priorityDelay(node.definition) === 0) return leastMs;
     const from = node.now + leastMs;
     if (!this.#schedules.has(target)) {
@@ -56,7 +62,8 @@ export class FencingTurns {
   }
 
   /** The present time within this node's window, and otherwise the start of the next one. */
-  next({ now }: NodeFacts, target: string): Instant {
+  next(target: string): Instant {
+    const { now } = this.#node;
     const schedule = this.#schedules.get(target);
     return schedule === undefined
       ? now
@@ -64,7 +71,8 @@ export class FencingTurns {
   }
 
   /** Ends the turns when the split is over, or the target is proven to be off. */
-  settle(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     for (const [target, schedule] of this.#schedules) {
       if (!isActing(node) || node.members().has(target)) this.#schedules.delete(target);
       else if (schedule !== undefined && node.silenceOf(target)?.isOff) {
@@ -75,7 +83,8 @@ export class FencingTurns {
   }
 
   /** Whether the other side still has its head start. */
-  isYielding({ now }: NodeFacts, target: string): boolean {
+  isYielding(target: string): boolean {
+    const { now } = this.#node;
     return now < (this.#schedules.get(target)?.firstAt ?? now);
   }
 }

@@ -19,22 +19,27 @@ interface Challenge {
  * The ids are negative, to keep them apart from those of the request router.
  */
 export class Liveness {
+  readonly #node: ThisNode;
   readonly #open = new Map<number, Challenge>();
   #lastId = 0;
 
+  constructor(node: ThisNode) {
+    this.#node = node;
+  }
+
   /** Challenges the present incarnation of the target after a delay. Calls `done` once. */
-  challenge(node: ThisNode, target: string, delayMs: Millis, done: Challenge["done"]): void {
-    const incarnation = node.members().get(target);
+  challenge(target: string, delayMs: Millis, done: Challenge["done"]): void {
+    const incarnation = this.#node.members().get(target);
     this.#lastId -= 1;
-    const dueAt = node.now + delayMs;
+    const dueAt = this.#node.now + delayMs;
     this.#open.set(this.#lastId, { target, incarnation, done, dueAt, isSent: false });
   }
 
   /** Handles the answer to a challenge; returns false for other answers. */
-  answered(node: ThisNode, from: string, id: number): boolean {
+  answered(from: string, id: number): boolean {
     const challenge = this.#open.get(id);
     if (challenge?.target !== from) return false;
-    this.#finish(id, node.incarnations.get(from) === challenge.incarnation);
+    this.#finish(id, this.#node.incarnations.get(from) === challenge.incarnation);
     return true;
   }
 
@@ -46,7 +51,8 @@ export class Liveness {
     return earliest([...this.#open.values()].map(({ dueAt }) => dueAt));
   }
 
-  settle(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     for (const [id, challenge] of this.#open) {
       const { target, incarnation, isSent } = challenge;
       const isGone = incarnation === undefined || node.members().get(target) !== incarnation;

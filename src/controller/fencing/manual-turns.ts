@@ -24,12 +24,14 @@ interface Command {
  * A daemon that started during the split cannot know the turns, and waits until the first one of its peer is over.
  */
 export class ManualTurns {
+  readonly #node: ThisNode;
   readonly #turns: FencingTurns;
   readonly #waiting = new Set<Command>();
   #polledAt: Instant = 0;
   #startedAt: Instant | undefined;
 
-  constructor(turns: FencingTurns) {
+  constructor(node: ThisNode, turns: FencingTurns) {
+    this.#node = node;
     this.#turns = turns;
   }
 
@@ -37,27 +39,28 @@ export class ManualTurns {
     return this.#waiting.size === 0 ? undefined : this.#polledAt + POLL_MS;
   }
 
-  submit(node: ThisNode, command: Command): void {
-    this.#polledAt = node.now;
-    if (this.#isPeersTurn(node, command.target)) this.#waiting.add(command);
+  submit(command: Command): void {
+    this.#polledAt = this.#node.now;
+    if (this.#isPeersTurn(command.target)) this.#waiting.add(command);
     else command.run();
   }
 
-  /** To be called after every step. */
-  settle(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     this.#startedAt ??= node.now;
     this.#polledAt = node.now;
     for (const command of this.#waiting) {
-      if (this.#isPeersTurn(node, command.target)) continue;
+      if (this.#isPeersTurn(command.target)) continue;
       this.#waiting.delete(command);
       if (isInSplit(node, command.target)) command.run();
       else command.interrupt();
     }
   }
 
-  #isPeersTurn(node: ThisNode, target: string): boolean {
+  #isPeersTurn(target: string): boolean {
+    const node = this.#node;
     if (!isInSplit(node, target) || priorityDelay(node.definition) === 0) return false;
-    if (this.#turns.next(node, target) > node.now) return true;
+    if (this.#turns.next(target) > node.now) return true;
     if (isUnheardPeer(node, target)) {
       const waitMs = RESTART_MS + node.graceMs + peersFirstTurnMs(node, target);
       return node.now < (this.#startedAt ?? node.now) + waitMs;

@@ -4,7 +4,7 @@ import { RECORDS } from "../../cib/records.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
-import { staysActive } from "../planning/stays-active.ts";
+import { plannedLeftActive } from "../planning/left-active-planned.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 
@@ -55,6 +55,7 @@ export function recordDisarming(node: ThisNode, coordinator: Coordinator, leaver
   if (watchdogWait(node.definition) === 0) return;
   const names = coordinator.isWindingDown ? node.members().keys() : [leaver];
   for (const name of names) {
-    if (staysActive(coordinator, name).length > 0) node.records.propose(RECORDS.watchdog, name, 0);
+    if (plannedLeftActive(coordinator, name).length > 0)
+      node.records.propose(RECORDS.watchdog, name, 0);
   }
 }

@@ -4,7 +4,7 @@ import { nodesWith, recordOf, reportOf } from "../../cib/record-access.ts";
 import type { Unfencing } from "../../cib/record-codecs.ts";
 import { RECORDS } from "../../cib/records.ts";
 import { namesOf, unfencingLevels } from "../../fencing/device-use.ts";
-import type { DeviceCommand, DeviceOutcome, FenceAgentFacts } from "../../fencing/fence-types.ts";
+import type { DeviceCommand, DeviceOutcome } from "../../fencing/fence-types.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
 import { mappedPlug } from "../../model/definition/device-targets.ts";
 import { isSecretName } from "../../model/definition/secret-mask.ts";
@@ -13,10 +13,11 @@ import { coordinatorOf, isDc, type NodeFacts } from "../contracts/node-facts.ts"
 import type { Coordination, NodeMessage } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
-import { configureFencing, withAgentFacts } from "../settings/fencer-settings.ts";
+import { withAgentFacts } from "../settings/fencer-settings.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
-import type { FencingState } from "./fencing-state.ts";
+import type { FenceAgents } from "./fence-agents.ts";
+import type { Serials } from "./fencing-types.ts";
 
 /**
  * Unfencing: a device that cuts a node off from shared storage or networks must restore the access before any
@@ -41,62 +42,169 @@ const STILL_FENCED = "#still-fenced";
 
 const DONE = "unfence:";
 
-/** Applies newly read metadata of the fence agents. */
-export function agentFacts(
-  node: ThisNode,
-  activeDefinition: ActiveDefinition,
-  fencing: FencingState,
-  facts: ReadonlyMap<string, FenceAgentFacts>,
-): void {
-  fencing.agentFacts = facts;
-  const agents = [...facts].filter(([, each]) => each.unfences).map(([name]) => name);
-  activeDefinition.setUnfencingAgents(agents);
-  configureFencing(node, fencing);
-  node.events.add("coordinator", { kind: "replan", reason: "the fence agents are known" });
+/** A device call on behalf of the DC, which receives the result under `key`. */
+interface OwnRun {
+  readonly from: string;
+  readonly by: Coordination;
+  readonly key: string;
 }
 
-/** To be called after every step. */
-export function settleUnfencing(
-  node: ThisNode,
-  activeDefinition: ActiveDefinition,
-  executor: OrderExecutor,
-  fencing: FencingState,
-): void {
-  const own = activeDefinition.wantsUnfencing && executor.attributes();
-  if (own && reportOf(own, RECORDS.unfencingBootId) === undefined)
-    node.records.enforce(RECORDS.unfencingBootId, fencing.boot, own);
-  for (const [runId, target] of fencing.onTarget) {
-    if (!node.members().has(target))
-      answer(node, fencing, runId, { ok: false, detail: "the node is no longer a member" });
-  }
+interface NodeUnfencingDeps {
+  readonly node: ThisNode;
+  readonly activeDefinition: ActiveDefinition;
+  readonly executor: OrderExecutor;
+  readonly boot: string;
+  readonly status: CollectedStatus;
+  readonly agents: FenceAgents;
+  readonly ids: Serials;
 }
 
-/** The attributes that tell the policy engine that a node is unfenced. */
-export function unfencedAttributes(
-  node: NodeFacts,
-  activeDefinition: ActiveDefinition,
-  status: CollectedStatus,
-  fencing: FencingState,
-  name: string,
-): Readonly<Record<string, string>> {
-  if (!activeDefinition.wantsUnfencing) return {};
-  // The other manager has unfenced the node. A preview of the take-over would otherwise restart every resource.
-  if (node.definition.choices.isObserving) return { [UNFENCED]: "1" };
-  const then = recordOf(node.cib, RECORDS.unfenced, name);
-  const now = circumstancesOf(node, status, fencing, name);
-  if (now === undefined) return {};
-  const { boot, fencing: lastId, devices } = now;
-  const isFencedSince =
-    lastId === undefined ? mayHideFencing(node, name) : lastId !== then?.fencing;
-  if (then === undefined || then.boot !== boot || isFencedSince) {
-    return devices.length > 0 && isStillFenced(node, status, name)
-      ? { [STILL_FENCED]: "true" }
-      : {};
+/** Records unfencings, and runs the devices that must be called on their target. */
+export class NodeUnfencing {
+  readonly #node: ThisNode;
+  readonly #activeDefinition: ActiveDefinition;
+  readonly #executor: OrderExecutor;
+  readonly #boot: string;
+  readonly #status: CollectedStatus;
+  readonly #agents: FenceAgents;
+  readonly #ids: Serials;
+  /** The targets of the calls that this node has delegated, by device run. */
+  readonly #onTarget = new Map<number, string>();
+  /** The calls that this node makes for the DC. */
+  readonly #ownRuns = new Map<number, OwnRun>();
+
+  constructor(deps: NodeUnfencingDeps) {
+    this.#node = deps.node;
+    this.#activeDefinition = deps.activeDefinition;
+    this.#executor = deps.executor;
+    this.#boot = deps.boot;
+    this.#status = deps.status;
+    this.#agents = deps.agents;
+    this.#ids = deps.ids;
   }
-  const changed = devices.filter((device) => !then.devices.includes(device));
-  const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
-  const again = names.length === 0 ? {} : { [CHANGED]: names.join(", ") };
-  return { [UNFENCED]: then.seconds, ...again };
+
+  reconcile(): void {
+    const own = this.#activeDefinition.wantsUnfencing && this.#executor.attributes();
+    if (own && reportOf(own, RECORDS.unfencingBootId) === undefined)
+      this.#node.records.enforce(RECORDS.unfencingBootId, this.#boot, own);
+    for (const [runId, target] of this.#onTarget) {
+      if (!this.#node.members().has(target))
+        this.#end(runId, { ok: false, detail: "the node is no longer a member" });
+    }
+  }
+
+  /** The attributes that tell the policy engine that a node is unfenced. */
+  attributesOf(name: string): Readonly<Record<string, string>> {
+    const node = this.#node;
+    if (!this.#activeDefinition.wantsUnfencing) return {};
+    // The other manager has unfenced the node. A preview of the take-over would otherwise restart every resource.
+    if (node.definition.choices.isObserving) return { [UNFENCED]: "1" };
+    const then = recordOf(node.cib, RECORDS.unfenced, name);
+    const now = this.#circumstancesOf(name);
+    if (now === undefined) return {};
+    const { boot, fencing: lastId, devices } = now;
+    const isFencedSince =
+      lastId === undefined ? mayHideFencing(node, name) : lastId !== then?.fencing;
+    if (then === undefined || then.boot !== boot || isFencedSince) {
+      return devices.length > 0 && isStillFenced(node, this.#status, name)
+        ? { [STILL_FENCED]: "true" }
+        : {};
+    }
+    const changed = devices.filter((device) => !then.devices.includes(device));
+    const names = changed.map((device) => device.replace(/:[^:]*$/, ""));
+    const again = names.length === 0 ? {} : { [CHANGED]: names.join(", ") };
+    return { [UNFENCED]: then.seconds, ...again };
+  }
+
+  /** The facts that an unfencing depends on; undefined if the node's boot id is unknown. */
+  #circumstancesOf(name: string): Omit<Unfencing, "seconds"> | undefined {
+    const boot = reportOf(this.#status.get(name)?.attributes, RECORDS.unfencingBootId);
+    if (boot === undefined) return undefined;
+    const lastId = lastFencing(this.#node.cib.fencing, name)?.id;
+    const devices = unfencingLevels(withAgentFacts(this.#node, this.#agents), name).flat();
+    const digests = devices.map(({ device }) =>
+      digestOfDevice(device, mappedPlug(device, name) ?? name),
+    );
+    return { boot, fencing: lastId, devices: digests };
+  }
+
+  /** Commits a successful unfencing, then calls `then`. */
+  record(name: string, then: (ok: boolean) => void): void {
+    const circumstances = this.#circumstancesOf(name);
+    if (circumstances === undefined) {
+      then(false);
+      return;
+    }
+    const value = { seconds: String(Math.floor(this.#node.wall() / 1_000)), ...circumstances };
+    this.#node.records.propose(RECORDS.unfenced, name, value, (result) => then(result.ok));
+  }
+
+  /** Delegates a device call to its target; returns false if the call is local. */
+  callOnTarget(command: DeviceCommand): boolean {
+    const node = this.#node;
+    const { runId, target, device, timeoutMs } = command;
+    const { by } = node;
+    if (command.onTarget !== true || target === node.self || by === undefined) return false;
+    this.#onTarget.set(runId, target);
+    node.send(target, { t: "unfence", by, key: `${DONE}${runId}`, device, timeoutMs });
+    return true;
+  }
+
+  /** Handles the DC's request that this node unfence itself. */
+  ordered(from: string, message: Extract<NodeMessage, { t: "unfence" }>): void {
+    const node = this.#node;
+    const { by, key, device, timeoutMs } = message;
+    if (from !== coordinatorOf(node) || by.term < this.#executor.term) {
+      // A node that has just joined may not know the DC yet. Without an answer, the DC waits until its timeout.
+      const detail = `${node.self} does not know ${from} as the DC`;
+      tellDone(node, { from, by, key }, { ok: false, detail });
+      return;
+    }
+    const settings = withAgentFacts(node, this.#agents);
+    const [level = []] = unfencingLevels(settings, node.self);
+    const use = level.find((each) => each.device.name === device);
+    if (use === undefined) {
+      tellDone(node, { from, by, key }, { ok: false, detail: `${node.self} knows no such device` });
+      return;
+    }
+    const runId = this.#ids.nextOwnRun();
+    this.#ownRuns.set(runId, { from, by, key });
+    node.out.push({
+      kind: "run-device",
+      command: {
+        ...{ runId, device, agent: use.device.agent, action: "on", target: node.self },
+        ...{ plug: use.plug, params: Object.fromEntries(use.device.params), timeoutMs },
+        ...namesOf(use.device, "on"),
+      },
+    });
+  }
+
+  /** Reports the result of a delegated device call to the DC; returns false for other runs. */
+  done(runId: number, outcome: DeviceOutcome): boolean {
+    const asked = this.#ownRuns.get(runId);
+    if (asked === undefined) return false;
+    this.#ownRuns.delete(runId);
+    tellDone(this.#node, asked, outcome);
+    return true;
+  }
+
+  /** Handles an unfence reply; returns false for other messages. */
+  answered(from: string, { key, ok, detail = "" }: Extract<NodeMessage, { t: "done" }>): boolean {
+    if (!key.startsWith(DONE)) return false;
+    const runId = Number(key.slice(DONE.length));
+    if (this.#onTarget.get(runId) === from) this.#end(runId, { ok, detail });
+    return true;
+  }
+
+  #end(runId: number, outcome: DeviceOutcome): void {
+    this.#onTarget.delete(runId);
+    this.#node.events.add("fencer", { kind: "device-done", runId, outcome });
+  }
+
+  /** Returns false if the run was not delegated to its target. */
+  cancel(runId: number): boolean {
+    return this.#onTarget.delete(runId);
+  }
 }
 
 /** Old records drop out of the history. That includes a fencing whose reversal keeps failing. */
@@ -119,23 +227,6 @@ function isStillFenced(node: NodeFacts, status: CollectedStatus, name: string): 
   return hasJoined && isProbed && isReserved;
 }
 
-/** The facts that an unfencing depends on; undefined if the node's boot id is unknown. */
-function circumstancesOf(
-  node: NodeFacts,
-  status: CollectedStatus,
-  fencing: FencingState,
-  name: string,
-): Omit<Unfencing, "seconds"> | undefined {
-  const boot = reportOf(status.get(name)?.attributes, RECORDS.unfencingBootId);
-  if (boot === undefined) return undefined;
-  const lastId = lastFencing(node.cib.fencing, name)?.id;
-  const devices = unfencingLevels(withAgentFacts(node, fencing), name).flat();
-  const digests = devices.map(({ device }) =>
-    digestOfDevice(device, mappedPlug(device, name) ?? name),
-  );
-  return { boot, fencing: lastId, devices: digests };
-}
-
 /** A digest of the settings that affect unfencing. Passwords are excluded. */
 function digestOfDevice({ name, agent, params }: FencingDevice, plug: string): string {
   const open = new Map([...params].filter(([param]) => !isSecretName(param)));
@@ -147,115 +238,10 @@ export function mayUnfence(node: NodeFacts): boolean {
   return isDc(node) || node.definition.choices.noQuorumPolicy === "ignore";
 }
 
-/** Commits a successful unfencing, then calls `then`. */
-export function recordUnfenced(
-  node: ThisNode,
-  status: CollectedStatus,
-  fencing: FencingState,
-  name: string,
-  then: (ok: boolean) => void,
-): void {
-  const circumstances = circumstancesOf(node, status, fencing, name);
-  if (circumstances === undefined) {
-    then(false);
-    return;
-  }
-  const value = { seconds: String(Math.floor(node.wall() / 1_000)), ...circumstances };
-  node.records.propose(RECORDS.unfenced, name, value, (result) => then(result.ok));
-}
-
-// --- Devices that must be called on the target itself.
-
-/** Delegates a device call to its target; returns false if the call is local. */
-export function callOnTarget(
-  node: ThisNode,
-  fencing: FencingState,
-  command: DeviceCommand,
-): boolean {
-  const { runId, target, device, timeoutMs } = command;
-  const { by } = node;
-  if (command.onTarget !== true || target === node.self || by === undefined) return false;
-  fencing.onTarget.set(runId, target);
-  node.send(target, { t: "unfence", by, key: `${DONE}${runId}`, device, timeoutMs });
-  return true;
-}
-
-/** Handles the DC's request that this node unfence itself. */
-export function unfenceHere(
-  node: ThisNode,
-  executor: OrderExecutor,
-  fencing: FencingState,
-  from: string,
-  message: Extract<NodeMessage, { t: "unfence" }>,
-): void {
-  const { by, key, device, timeoutMs } = message;
-  if (from !== coordinatorOf(node) || by.term < executor.term) {
-    // A node that has just joined may not know the DC yet. Without an answer, the DC waits until its timeout.
-    const detail = `${node.self} does not know ${from} as the DC`;
-    tellDone(node, { from, by, key }, { ok: false, detail });
-    return;
-  }
-  const settings = withAgentFacts(node, fencing);
-  const [level = []] = unfencingLevels(settings, node.self);
-  const use = level.find((each) => each.device.name === device);
-  if (use === undefined) {
-    tellDone(node, { from, by, key }, { ok: false, detail: `${node.self} knows no such device` });
-    return;
-  }
-  fencing.count += 1;
-  const runId = -fencing.count;
-  fencing.ownRuns.set(runId, { from, by, key });
-  node.out.push({
-    kind: "run-device",
-    command: {
-      ...{ runId, device, agent: use.device.agent, action: "on", target: node.self },
-      ...{ plug: use.plug, params: Object.fromEntries(use.device.params), timeoutMs },
-      ...namesOf(use.device, "on"),
-    },
-  });
-}
-
-/** Reports the result of a delegated device call to the DC; returns false for other runs. */
-export function reportUnfenceResult(
-  node: ThisNode,
-  fencing: FencingState,
-  runId: number,
-  outcome: DeviceOutcome,
-): boolean {
-  const asked = fencing.ownRuns.get(runId);
-  if (asked === undefined) return false;
-  fencing.ownRuns.delete(runId);
-  tellDone(node, asked, outcome);
-  return true;
-}
-
 function tellDone(
   node: ThisNode,
   { from, by, key }: { readonly from: string; readonly by: Coordination; readonly key: string },
   { ok, detail }: DeviceOutcome,
 ): void {
   node.send(from, { t: "done", by, key, ok, detail });
-}
-
-/** Handles an unfence reply; returns false for other messages. */
-export function handleUnfenceReply(
-  node: ThisNode,
-  fencing: FencingState,
-  from: string,
-  { key, ok, detail = "" }: Extract<NodeMessage, { t: "done" }>,
-): boolean {
-  if (!key.startsWith(DONE)) return false;
-  const runId = Number(key.slice(DONE.length));
-  if (fencing.onTarget.get(runId) === from) answer(node, fencing, runId, { ok, detail });
-  return true;
-}
-
-function answer(
-  node: ThisNode,
-  fencing: FencingState,
-  runId: number,
-  outcome: DeviceOutcome,
-): void {
-  fencing.onTarget.delete(runId);
-  node.events.add("fencer", { kind: "device-done", runId, outcome });
 }

@@ -51,17 +51,23 @@ export function offTime(node: NodeFacts, target: string): OffTime {
  * and so may one that is not verified. Such a time counts only if it is longer than expected.
  */
 export class OffTimes {
+  readonly #node: ThisNode;
   /** When a device reported a node as on, if that was the last answer. */
   readonly #onAt = new Map<string, Instant>();
   /** Values by node and device. A survivor can commit them only after its election. */
   readonly #unrecorded = new Map<string, { target: string; name: string; value: OffSamples }>();
 
-  probed(node: NodeFacts, { target, answers }: Extract<FencerOutput, { kind: "probed" }>): void {
-    if (answers.some(({ power }) => power === "off")) this.#onAt.delete(target);
-    else if (answers.some(({ power }) => power === "on")) this.#onAt.set(target, node.now);
+  constructor(node: ThisNode) {
+    this.#node = node;
   }
 
-  fenced(node: ThisNode, result: Extract<FencerOutput, { kind: "fenced" }>): void {
+  probed({ target, answers }: Extract<FencerOutput, { kind: "probed" }>): void {
+    if (answers.some(({ power }) => power === "off")) this.#onAt.delete(target);
+    else if (answers.some(({ power }) => power === "on")) this.#onAt.set(target, this.#node.now);
+  }
+
+  fenced(result: Extract<FencerOutput, { kind: "fenced" }>): void {
+    const node = this.#node;
     const { target, operation, deviceMs, durationMs } = result;
     const { twoNode, pingTargets } = node.definition.quorum;
     if (deviceMs === undefined || operation === "on" || durationMs === 0) return;
@@ -83,7 +89,8 @@ export class OffTimes {
     }
   }
 
-  settle(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     for (const [key, { target, name, value }] of this.#unrecorded) {
       const isDefined = node.definition.nodes.some((each) => each.name === target);
       const record = RECORDS.offTimes.of(name);

@@ -6,7 +6,6 @@ import { lossBound } from "../../model/cluster/watchdog-times.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { operationLimits } from "../../policy/operation-limits.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage, NodeOrder, StaleRemedy } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { OrderWait } from "../holds/hold-rules.ts";
@@ -43,6 +42,10 @@ export function requiresFencing({ choices, policy }: Definition, instance: strin
  * so. It then holds its operations back until a DC collects its status, or until it has listened for one in vain.
  */
 export class StaleCopies {
+  readonly #node: ThisNode;
+  readonly #executor: OrderExecutor;
+  readonly #selfFence: SelfFence;
+  readonly #boot: string;
   #question: (CountedOff & { readonly from: string }) | undefined;
   #answer: string | undefined;
   #remedy: StaleRemedy | undefined;
@@ -55,6 +58,13 @@ export class StaleCopies {
   /** Counts the times at which all waiting orders became obsolete. */
   #round = 0;
   #stopAll: (() => void) | undefined;
+
+  constructor(node: ThisNode, executor: OrderExecutor, selfFence: SelfFence, boot: string) {
+    this.#node = node;
+    this.#executor = executor;
+    this.#selfFence = selfFence;
+    this.#boot = boot;
+  }
 
   /** This node has learned that it was recorded as off during this boot, and may not join yet. */
   get isCountedOff(): boolean {
@@ -72,21 +82,23 @@ export class StaleCopies {
   }
 
   /** This node, or at least its main thread, did not run for `ms`. */
-  paused(node: ThisNode, ms: Millis, what: "node" | "main thread"): void {
-    const { definition, now } = node;
-    if (ms < PAUSE_MS || ms < node.graceMs || !definition.choices.fencingEnabled) return;
+  paused(ms: Millis, what: "node" | "main thread"): void {
+    const { definition, now } = this.#node;
+    if (ms < PAUSE_MS || ms < this.#node.graceMs || !definition.choices.fencingEnabled) return;
     if (what === "node") this.#resumedAt = now;
     const until = now + (what === "node" || ms >= LISTEN_MS ? listenMs(definition) : REPORT_MS);
     this.#listensUntil = Math.max(this.#listensUntil ?? until, until);
   }
 
   /** The other side has taken over, because an operator confirmed that this node was off. */
-  yielded({ definition, now }: ThisNode): void {
+  yielded(): void {
+    const { definition, now } = this.#node;
     if (definition.choices.fencingEnabled) this.#listensUntil = now + listenMs(definition);
   }
 
   /** Whether that peer has been silent since a long pause of this node, and so may have recorded it as off. */
-  mayBeCountedOffBy(node: ThisNode, peer: string): boolean {
+  mayBeCountedOffBy(peer: string): boolean {
+    const node = this.#node;
     const detectionMs = PAUSE_MS + lossBound(node.definition.messaging.advertIntervalMs);
     return (node.silenceOf(peer)?.since ?? node.now) <= this.#resumedAt + detectionMs;
   }
@@ -98,7 +110,8 @@ export class StaleCopies {
   }
 
   /** The hold `PAUSED`. */
-  orderWait({ definition, self }: NodeFacts, order: NodeOrder): OrderWait | undefined {
+  orderWait(order: NodeOrder): OrderWait | undefined {
+    const { definition, self } = this.#node;
     if (!this.#isHolding || order.kind !== "execute") return undefined;
     const { operation, resource } = order.request;
     if (operation === "monitor" || !requiresFencing(definition, resource)) return undefined;
@@ -117,10 +130,14 @@ export class StaleCopies {
     return this.isCountedOff || this.#listensUntil !== undefined;
   }
 
-  asked(node: ThisNode, boot: string, from: string, question: CountedOff): void {
+  asked(from: string, question: CountedOff): void {
     const { id, incarnation } = question;
-    if (!this.isCountedOff && incarnation !== node.incarnation && question.boot !== boot) {
-      node.send(from, { t: "still-active", id, resources: [] });
+    if (
+      !this.isCountedOff &&
+      incarnation !== this.#node.incarnation &&
+      question.boot !== this.#boot
+    ) {
+      this.#node.send(from, { t: "still-active", id, resources: [] });
       return;
     }
     const hasSurvivedAgain = this.#question !== undefined && this.#question.id !== id;
@@ -128,20 +145,22 @@ export class StaleCopies {
     this.#answer = undefined;
   }
 
-  /** To be called after every step. */
-  settle(node: ThisNode, executor: OrderExecutor, selfFence: SelfFence): void {
+  reconcile(): void {
+    const node = this.#node;
     if (isDue(node, this.#listensUntil)) this.#listensUntil = undefined;
     if (isDue(node, this.#resetAt)) {
       this.#resetAt = undefined;
       node.out.push({ kind: "watchdog", order: { kind: "reset" } });
     }
-    this.#resolve(node, executor, selfFence);
+    this.#resolve();
     if (this.#isHolding && this.#remedy !== "stop") return;
     this.#stopAll?.();
     this.#stopAll = undefined;
   }
 
-  #resolve(node: ThisNode, executor: OrderExecutor, selfFence: SelfFence): void {
+  #resolve(): void {
+    const node = this.#node;
+    const executor = this.#executor;
     if (this.#question === undefined) return;
     const { from, id, mustStop, ageMs = 0 } = this.#question;
     const active = executor.activeResources();
@@ -153,11 +172,12 @@ export class StaleCopies {
       this.#round += 1;
       return;
     }
-    if (this.#remedy === undefined && isStartingUp(node, executor, selfFence, resources)) return;
-    const isArmed = (selfFence.promisedMs ?? 0) > 0;
+    if (this.#remedy === undefined && isStartingUp(node, executor, this.#selfFence, resources))
+      return;
+    const isArmed = (this.#selfFence.promisedMs ?? 0) > 0;
     const isOver = this.#remedy === "stop" || isDue(node, this.#stopAt) || (mustStop && !isArmed);
     const remedy = isOver ? "stop" : isArmed ? "watchdog" : "device";
-    if (remedy !== this.#remedy) this.#begin(node, remedy, resources);
+    if (remedy !== this.#remedy) this.#begin(remedy, resources);
     if (isOver && (isDue(node, this.#stopAt) || active.length !== this.#activeAtLastStop)) {
       this.#stopAt = node.now + STOP_AGAIN_MS;
       this.#activeAtLastStop = active.length;
@@ -167,7 +187,8 @@ export class StaleCopies {
     this.#answer = remedy;
   }
 
-  #begin(node: ThisNode, remedy: StaleRemedy, resources: readonly string[]): void {
+  #begin(remedy: StaleRemedy, resources: readonly string[]): void {
+    const node = this.#node;
     this.#remedy = remedy;
     this.#stopAt = node.now + (remedy === "stop" ? 0 : patienceMs(node.definition));
     const reason = `it was recorded as off, but still runs ${resources.join(", ")}`;

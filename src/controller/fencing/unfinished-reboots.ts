@@ -8,11 +8,13 @@ import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { retryPause } from "./device-checks.ts";
 import { countsAsFenced } from "./fencing-records.ts";
+import type { FencingResults } from "./fencing-results.ts";
+import type { OpenFencings } from "./open-fencings.ts";
 
 /** The fencing requests that await their result or its commit. */
-interface OpenFencings {
-  readonly asked: ReadonlyMap<string, { readonly target: string }>;
-  readonly uncommitted: readonly { readonly record: FencingRecord }[];
+interface OpenWork {
+  readonly open: OpenFencings;
+  readonly results: FencingResults;
 }
 
 interface Attempts {
@@ -28,20 +30,29 @@ interface Attempts {
  * Success goes into a node attribute: writing the record again could undo its `over`.
  */
 export class UnfinishedReboots {
+  readonly #node: ThisNode;
+  readonly #fencing: OpenWork;
   /** By the id of the record. */
   #attempts = new Map<string, Attempts>();
   #facts: readonly unknown[] = [];
-  dueAt: Instant = Number.POSITIVE_INFINITY;
+  #dueAt: Instant = Number.POSITIVE_INFINITY;
+
+  constructor(node: ThisNode, fencing: OpenWork) {
+    this.#node = node;
+    this.#fencing = fencing;
+  }
+
+  nextDeadline(): Instant {
+    return this.#dueAt;
+  }
 
   /** Why the last attempt for that fencing failed. */
   failure({ id }: FencingRecord): string | undefined {
     return this.#attempts.get(id)?.failure;
   }
 
-  powered(
-    node: ThisNode,
-    { target, ok, detail }: Extract<FencerOutput, { kind: "powered" }>,
-  ): void {
+  powered({ target, ok, detail }: Extract<FencerOutput, { kind: "powered" }>): void {
+    const node = this.#node;
     const record = unfinishedReboot(node.cib, target);
     const attempts = record && this.#attempts.get(record.id);
     if (record === undefined || attempts === undefined) return;
@@ -51,12 +62,13 @@ export class UnfinishedReboots {
     node.out.push({ kind: "changed" });
   }
 
-  settle(node: ThisNode, fencing: OpenFencings): void {
+  reconcile(): void {
+    const node = this.#node;
     const { now, cib } = node;
     const facts = [cib, node.by];
-    if (now < this.dueAt && facts.every((each, i) => each === this.#facts[i])) return;
+    if (now < this.#dueAt && facts.every((each, i) => each === this.#facts[i])) return;
     this.#facts = facts;
-    this.dueAt = Number.POSITIVE_INFINITY;
+    this.#dueAt = Number.POSITIVE_INFINITY;
     const before = this.#attempts;
     this.#attempts = new Map();
     for (const { name: target } of isDc(node) ? node.definition.nodes : []) {
@@ -66,18 +78,18 @@ export class UnfinishedReboots {
       this.#attempts.set(record.id, attempts);
       if (attempts.dueAt <= now) {
         attempts.dueAt = now + retryPause(0);
-        if (mayPowerOn(node, fencing, target)) {
+        if (mayPowerOn(node, this.#fencing, target)) {
           node.events.add("fencer", { kind: "resume-reboot", target, devices: record.powerOn });
         }
       }
-      this.dueAt = Math.min(this.dueAt, attempts.dueAt);
+      this.#dueAt = Math.min(this.#dueAt, attempts.dueAt);
     }
   }
 }
 
 /** The node has not been heard since, and no other request for it is under way. */
-function mayPowerOn(node: ThisNode, fencing: OpenFencings, target: string): boolean {
-  const open = [...fencing.asked.values(), ...fencing.uncommitted.map(({ record }) => record)];
+function mayPowerOn(node: ThisNode, fencing: OpenWork, target: string): boolean {
+  const open = [...fencing.open.all(), ...fencing.results.records()];
   if (open.some((each) => each.target === target)) return false;
   if (node.members().has(target) || node.view?.elsewhere.includes(target)) return false;
   return countsAsFenced(node.cib.fencing, target, node.incarnations.get(target));

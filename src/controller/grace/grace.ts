@@ -1,6 +1,5 @@
 import { reportOf } from "../../cib/record-access.ts";
 import { RECORDS } from "../../cib/records.ts";
-import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
@@ -46,10 +45,6 @@ export class Grace {
   readonly unaffected = new UnaffectedWork();
   /** The primitives on which the last plan may act although a node is silent. */
   #exempt: ReadonlySet<string> | undefined;
-  /** Deadlines up to this time have been acted on. */
-  settledAt: Instant = Number.NEGATIVE_INFINITY;
-  /** The values that were last passed on to other parts, by subject. */
-  readonly #passedOn = new Map<string, unknown>();
 
   heard(node: NodeFacts, event: PeerEvent): void {
     if (event.kind === "self-paused") {
@@ -124,21 +119,6 @@ export class Grace {
   #disturbs({ definition }: NodeFacts, action: PlanAction): boolean {
     const id = disturbedBy(action);
     return id !== undefined && !quickness(definition).quick.has(id) && !this.#exempt?.has(id);
-  }
-
-  /** Notes a value, and returns whether it differs from the last one of that subject. */
-  hasChanged<Value>(subject: string, value: Value, initial?: Value): boolean {
-    const before = this.#passedOn.get(subject) ?? initial;
-    this.#passedOn.set(subject, value);
-    return before !== value;
-  }
-
-  nextDeadline(node: NodeFacts): Instant | undefined {
-    const ends = this.silences
-      .all()
-      .flatMap((each) => [lostAt(node, each), releasedAt(node, each)]);
-    if (this.own.since !== undefined) ends.push(this.own.since + this.agreement.ownGraceMs(node));
-    return earliest([...ends.filter((at) => at > this.settledAt), this.proof.dueAt]);
   }
 }
 

@@ -12,20 +12,21 @@ import {
 } from "../../fencing/device-use.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
-import type { PendingProbes } from "../contracts/machine-inputs.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
+import type { DeviceQueries } from "../fencing/device-queries.ts";
 import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
 
 /** The part of the fencing state that `PowerProof` uses. */
-interface PowerDevices extends KnownFenceAgents {
+interface PowerDevices {
+  readonly agents: KnownFenceAgents;
   readonly checks: {
     readonly revision: number;
     saidOn(device: string, target: string, incarnation: number): boolean;
   };
-  readonly trust: { isDistrusted(node: NodeFacts, device: string, target: string): boolean };
-  readonly routineProbes: PendingProbes;
+  readonly trust: { isDistrusted(device: string, target: string): boolean };
+  readonly queries: DeviceQueries;
 }
 
 /** The pause between two questions to the same devices. */
@@ -55,12 +56,12 @@ export class PowerProof {
   }
 
   /** `silent`: the peers that this node would fence when their grace period or head start ends. */
-  settle(node: ThisNode, fencing: PowerDevices, silent: readonly Silence[]): void {
+  reconcile(node: ThisNode, fencing: PowerDevices, silent: readonly Silence[]): void {
     const facts = [
       node.view,
       node.cib,
       node.by,
-      fencing.agentFacts,
+      fencing.agents.agentFacts,
       fencing.checks.revision,
       silent.length,
     ];
@@ -96,16 +97,15 @@ export class PowerProof {
       return;
     }
     this.#askAt.set(key, Number.POSITIVE_INFINITY);
-    fencing.routineProbes.set(key, ({ answers }) => {
+    fencing.queries.probe({ key, target, devices, timeoutMs: TIMEOUT_MS }, ({ answers }) => {
       this.#askAt.set(key, node.now + PAUSE_MS);
       this.#dueAt = Math.min(this.#dueAt, node.now + PAUSE_MS);
       const agreeing = answers.filter(
         ({ device, power, isAmbiguous }) =>
-          power === "off" && !isAmbiguous && !fencing.trust.isDistrusted(node, device, target),
+          power === "off" && !isAmbiguous && !fencing.trust.isDistrusted(device, target),
       );
       if (devices.every((name) => agreeing.some(({ device }) => device === name))) onAgreed();
     });
-    node.events.add("fencer", { kind: "probe", key, target, devices, timeoutMs: TIMEOUT_MS });
   }
 }
 
@@ -120,7 +120,7 @@ function powerLevelsOf(
   const waits =
     peerGraceMs(node, target) > 0 || (quorum.twoNode && configuredGraceMs(policy) === 0);
   if (!choices.fencingEnabled || !waits) return [];
-  return levelsFor(withAgentFacts(node, fencing), target).flatMap((level, index) => {
+  return levelsFor(withAgentFacts(node, fencing.agents), target).flatMap((level, index) => {
     const devices = level.map(({ device }) => device).filter((device) => !isHeuristic(device));
     if (devices.length === 0 || !devices.every(reportsPower)) return [];
     return { record: RECORDS.powerOn.of(index + 1), devices: devices.map(({ name }) => name) };

@@ -72,3 +72,8 @@ export function holdActions(
   const wait = waitFor(nodes, until);
   return wait && { ...wait, covers };
 }
+
+/** The functions of one stage with their codes, in order. */
+export function entriesOf<Key extends string, Value>(table: Record<Key, Value>): [Key, Value][] {
+  return Object.entries(table) as [Key, Value][];
+}

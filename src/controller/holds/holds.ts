@@ -8,6 +8,13 @@ import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { withoutHeld } from "./held-actions.ts";
 import type { HoldRules, Wait } from "./hold-rules.ts";
+import { entriesOf } from "./hold-rules.ts";
+import { type OrderPorts, WaitingOrders } from "./waiting-orders.ts";
+
+interface HoldPorts<Facts> extends Omit<OrderPorts<Facts>, "rules"> {
+  readonly rules: HoldRules<Facts>;
+  readonly isSettled: () => boolean;
+}
 
 /** The actions that one hold has taken out of the last plan. */
 interface HeldActions {
@@ -26,6 +33,7 @@ interface HeldActions {
  * deadline, and has the coordinator plan when the wait has ended.
  */
 export class Holds<Facts> {
+  readonly orders: WaitingOrders<Facts>;
   readonly #node: ThisNode;
   readonly #rules: HoldRules<Facts>;
   readonly #facts: Facts;
@@ -34,7 +42,9 @@ export class Holds<Facts> {
   #wasSuspended = false;
   #deadline: Instant | undefined;
 
-  constructor(node: ThisNode, rules: HoldRules<Facts>, facts: Facts, isSettled: () => boolean) {
+  constructor(node: ThisNode, ports: HoldPorts<Facts>) {
+    const { rules, facts, isSettled } = ports;
+    this.orders = new WaitingOrders(node, { ...ports, rules: rules.orders });
     this.#node = node;
     this.#rules = rules;
     this.#facts = facts;
@@ -129,8 +139,4 @@ export class Holds<Facts> {
   nextDeadline(): Instant | undefined {
     return this.#deadline;
   }
-}
-
-export function entriesOf<Key extends string, Value>(table: Record<Key, Value>): [Key, Value][] {
-  return Object.entries(table) as [Key, Value][];
 }

@@ -4,7 +4,7 @@ import type { NodeMessage, NodeOrder } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import type { HoldRules, OrderWait } from "./hold-rules.ts";
-import { entriesOf } from "./holds.ts";
+import { entriesOf } from "./hold-rules.ts";
 
 type OrderMessage = Extract<NodeMessage, { t: "order" }>;
 

@@ -6,7 +6,6 @@ import type { AddressFact } from "../../model/reports/timeline-fact.ts";
 import { loggedFact } from "../../model/text/timeline-words.ts";
 import { type AddressResource, addressResources } from "../../policy/address-resources.ts";
 import { quickness } from "../../policy/quick-resources.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeInput } from "../contracts/node-io.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
@@ -25,82 +24,112 @@ const FEW_ADDRESSES = 50;
 
 /** The state of this node's interfaces, and the machines that watch its addresses. */
 export class HostAddresses {
-  readonly watch = new AddressWatch();
+  readonly #node: ThisNode;
+  readonly #executor: OrderExecutor;
+  readonly #activeDefinition: ActiveDefinition;
+  readonly #watch = new AddressWatch();
   /** Undefined if the interfaces are not watched on this node. */
-  state: NetworkState | undefined;
+  #state: NetworkState | undefined;
   /** The policy that `resources` were read from. */
-  policy: PolicyDefinition | undefined;
-  resources: readonly AddressResource[] = [];
+  #policy: PolicyDefinition | undefined;
+  #resources: readonly AddressResource[] = [];
   /** The inputs of the last scan. */
-  looked: { readonly state: NetworkState; readonly activeText: string } | undefined;
+  #looked: { readonly state: NetworkState; readonly activeText: string } | undefined;
   /** Until this time, only a deadline or a change of the links or the policy causes a scan. */
-  restsUntil: Instant = Number.NEGATIVE_INFINITY;
+  #restsUntil: Instant = Number.NEGATIVE_INFINITY;
   /** Whether a scan was postponed until `restsUntil`. */
-  isPutOff = false;
+  #isPutOff = false;
+  #hasNewLinks = false;
 
-  readonly strays = new StrayAddresses();
-  readonly sources = new SourceAddresses();
+  readonly #strays = new StrayAddresses();
+  readonly #sources = new SourceAddresses();
   readonly announcer = new AddressAnnouncer();
-  /** The addresses that this node has released since it lost quorum. */
-  released: "quick" | "all" | undefined;
+
+  constructor(node: ThisNode, executor: OrderExecutor, activeDefinition: ActiveDefinition) {
+    this.#node = node;
+    this.#executor = executor;
+    this.#activeDefinition = activeDefinition;
+  }
 
   nextDeadline(): Instant | undefined {
     return earliest([
       this.lookDueAt(),
       this.announcer.nextDeadline(),
-      this.isPutOff ? this.restsUntil : undefined,
+      this.#isPutOff ? this.#restsUntil : undefined,
     ]);
   }
 
   /** When the next scan is due if nothing changes. */
   lookDueAt(): Instant | undefined {
     return earliest([
-      this.watch.nextDeadline(),
-      this.strays.nextDeadline(),
-      this.sources.nextDeadline(),
+      this.#watch.nextDeadline(),
+      this.#strays.nextDeadline(),
+      this.#sources.nextDeadline(),
     ]);
   }
-}
 
-/** Compares addresses and interfaces, if either may have changed with this input. */
-export function settleAddresses(
-  node: ThisNode,
-  activeDefinition: ActiveDefinition,
-  executor: OrderExecutor,
-  addresses: HostAddresses,
-  input: NodeInput,
-): void {
-  const { now } = node;
-  const before = addresses.state;
-  if (input.kind === "network") addresses.state = input.state;
-  if (input.kind === "address-claimed") addresses.announcer.claimed(now, input.claim);
-  const { state } = addresses;
-  if (state === undefined) return;
-  const isDue = (addresses.lookDueAt() ?? Number.POSITIVE_INFINITY) <= now;
-  const isUrgent =
-    readPolicy(node, activeDefinition, addresses) || isDue || !haveSameLinks(before, state);
-  addresses.isPutOff ||= input.kind === "network" || input.kind === "agent-done";
-  if (!isUrgent && (!addresses.isPutOff || now < addresses.restsUntil)) return;
-  const { resources, looked } = addresses;
-  addresses.isPutOff = false;
-  if (resources.length > FEW_ADDRESSES) addresses.restsUntil = now + REST_MS * resources.length;
-  const active = executor.activeAddresses();
-  // Most runs are probes and monitors.
-  const activeText = JSON.stringify(active);
-  if (!isUrgent && state === looked?.state && activeText === looked.activeText) return;
-  addresses.looked = { state, activeText };
-  const { waiting, graceMs: ms } = quickness(node.definition);
-  const facts = {
-    state,
-    resources,
-    active,
-    graceMs: (id: string): Millis => (waiting.has(id) ? ms : 0),
-  };
-  carryOut(node, addresses.announcer, [
-    ...addresses.watch.look(now, facts),
-    ...addresses.strays.look(now, facts),
-    ...addresses.sources.look(now, facts),
-  ]);
+  /** Compares addresses and interfaces, if either may have changed since the last call. */
+  reconcile(): void {
+    const node = this.#node;
+    const { now } = node;
+    const state = this.#state;
+    const hasNewLinks = this.#hasNewLinks;
+    this.#hasNewLinks = false;
+    if (state === undefined) return;
+    const isDue = (this.lookDueAt() ?? Number.POSITIVE_INFINITY) <= now;
+    const isUrgent = this.#readPolicy() || isDue || hasNewLinks;
+    if (!isUrgent && (!this.#isPutOff || now < this.#restsUntil)) return;
+    const [resources, looked] = [this.#resources, this.#looked];
+    this.#isPutOff = false;
+    if (resources.length > FEW_ADDRESSES) this.#restsUntil = now + REST_MS * resources.length;
+    const active = this.#executor.activeAddresses();
+    // Most runs are probes and monitors.
+    const activeText = JSON.stringify(active);
+    if (!isUrgent && state === looked?.state && activeText === looked.activeText) return;
+    this.#looked = { state, activeText };
+    const { waiting, graceMs: ms } = quickness(node.definition);
+    const facts = {
+      state,
+      resources,
+      active,
+      graceMs: (id: string): Millis => (waiting.has(id) ? ms : 0),
+    };
+    carryOut(node, this.announcer, [
+      ...this.#watch.look(now, facts),
+      ...this.#strays.look(now, facts),
+      ...this.#sources.look(now, facts),
+    ]);
+  }
+
+  /** Reads the addresses again if the policy has changed, and returns whether it has. */
+  #readPolicy(): boolean {
+    const node = this.#node;
+    const { self } = node;
+    const { policy } = this.#activeDefinition.policy(node.cib, node.wall());
+    if (policy === this.#policy) return false;
+    this.#policy = policy;
+    const isWitness = node.definition.nodes.find(({ name }) => name === self)?.role === "witness";
+    this.#resources = isWitness ? [] : addressResources(policy, self);
+    return true;
+  }
+
+  /** Takes an input that may change an address or an interface. */
+  take(input: NodeInput): void {
+    if (input.kind === "address-claimed") this.announcer.claimed(this.#node.now, input.claim);
+    if (input.kind === "network") {
+      this.#hasNewLinks ||= !haveSameLinks(this.#state, input.state);
+      this.#state = input.state;
+    }
+    this.#isPutOff ||= this.#state !== undefined && input.kind !== "address-claimed";
+  }
+
+  get state(): NetworkState | undefined {
+    return this.#state;
+  }
+
+  get resources(): readonly AddressResource[] {
+    return this.#resources;
+  }
 }
 
 function haveSameLinks(before: NetworkState | undefined, state: NetworkState): boolean {
@@ -137,21 +166,6 @@ function carryOut(
         node.out.push(output);
     }
   }
-}
-
-/** Reads the addresses again if the policy has changed, and returns whether it has. */
-function readPolicy(
-  node: NodeFacts,
-  activeDefinition: ActiveDefinition,
-  addresses: HostAddresses,
-): boolean {
-  const { self } = node;
-  const { policy } = activeDefinition.policy(node.cib, node.wall());
-  if (policy === addresses.policy) return false;
-  addresses.policy = policy;
-  const isWitness = node.definition.nodes.find(({ name }) => name === self)?.role === "witness";
-  addresses.resources = isWitness ? [] : addressResources(policy, self);
-  return true;
 }
 
 function restore(node: ThisNode, resource: string, address: string): void {

@@ -3,7 +3,7 @@ import type { Instant, Millis } from "../../core/units.ts";
 import { coordinatorOf, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Coordination } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
+import type { Fencing } from "../fencing/fencing.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 
@@ -21,8 +21,8 @@ const RESEND_MS: Millis = 1_000;
 
 /** The parts that must know of a collection before it is answered. */
 interface Collected {
-  readonly fencing: FencingState;
-  readonly orders: { collected(): string[] };
+  readonly fencing: Fencing;
+  readonly holds: { readonly orders: { collected(): string[] } };
   readonly peers: { readonly ownReport: { collectedByDc(node: ThisNode): void } };
 }
 
@@ -56,7 +56,7 @@ export class CoordinatorLink {
 export function answerCollect(
   node: ThisNode,
   attachment: CoordinatorLink,
-  { fencing, peers, orders }: Collected,
+  { fencing, peers, holds }: Collected,
   from: string,
   by: Coordination,
 ): void {
@@ -65,7 +65,8 @@ export function answerCollect(
   attachment.early = obeys ? undefined : { from, by };
   if (obeys && !by.acting && by.term >= node.election.term) fencing.stale.collectedByDc();
   if (obeys && !by.acting) peers.ownReport.collectedByDc(node);
-  if (obeys) node.events.add("member", { kind: "collect", from, by, held: orders.collected() });
+  if (obeys)
+    node.events.add("member", { kind: "collect", from, by, held: holds.orders.collected() });
   else node.events.add("member", { kind: "show", from, by });
 }
 
@@ -77,8 +78,8 @@ function outranksCoordinator(node: NodeFacts, from: string, by: Coordination): b
   return by.acting && from !== node.self && isQuorate(node);
 }
 
-/** Ensures that this node reports to the coordinator that it follows. Call it after every step. */
-export function settleAttachment(
+/** Ensures that this node reports to the coordinator that it follows. */
+export function reconcileAttachment(
   node: ThisNode,
   attachment: CoordinatorLink,
   executor: OrderExecutor,

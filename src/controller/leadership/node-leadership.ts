@@ -1,5 +1,3 @@
-import { earliest } from "../../core/timers.ts";
-import type { Instant } from "../../core/units.ts";
 import type { ElectionState } from "../contracts/node-facts.ts";
 import { CoordinatorLink } from "./coordinator-link.ts";
 import { DcChoice } from "./dc-choice.ts";
@@ -11,12 +9,4 @@ export class Leadership {
   readonly attachment = new CoordinatorLink();
   readonly dcChoice = new DcChoice();
   readonly leave = new LeaveSequence();
-
-  nextDeadline(): Instant | undefined {
-    return earliest([
-      this.attachment.nextDeadline(),
-      this.dcChoice.nextDeadline(),
-      this.leave.nextDeadline(),
-    ]);
-  }
 }

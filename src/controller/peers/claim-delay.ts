@@ -3,10 +3,10 @@ import { RECORDS } from "../../cib/records.ts";
 import type { Millis } from "../../core/units.ts";
 import { NO_SHARE, type Share } from "../../model/cluster/peer.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
-import type { Plan } from "../../model/reports/plan.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
+import type { Coordinator } from "../planning/coordinator.ts";
 import { compareShares, plannedShare } from "../settings/fencing-priority.ts";
 
 /** The head start of the DC's side, if both sides serve equally. */
@@ -20,9 +20,18 @@ const LIMIT_MS: Millis = 1_200;
 
 /** Commits what each node serves, because only the DC knows that of all nodes. */
 export class ServedShares {
+  readonly #node: ThisNode;
+  readonly #coordinator: Coordinator;
   #facts: readonly unknown[] = [];
 
-  settle(node: ThisNode, plan: Plan | undefined): void {
+  constructor(node: ThisNode, coordinator: Coordinator) {
+    this.#node = node;
+    this.#coordinator = coordinator;
+  }
+
+  reconcile(): void {
+    const node = this.#node;
+    const { plan } = this.#coordinator;
     const { definition } = node;
     if (definition.quorum.arbiter === undefined && definition.quorum.disk === undefined) return;
     const facts = [plan, node.cib];

@@ -17,54 +17,50 @@ const REMEMBERED = 100;
  *    `freeze`.
  */
 export class CutOff {
-  #until: Instant | undefined;
-  isExpelled = false;
+  readonly #node: ThisNode;
   readonly #known = new Set<string>();
+  #until: Instant | undefined;
+  #isExpelled = false;
+
+  constructor(node: ThisNode) {
+    this.#node = node;
+  }
 
   /** The end of the isolation, if there is one. */
   get until(): Instant | undefined {
     return this.#until;
   }
 
-  /** Returns false for a duplicate order. */
-  begin(key: string, until: Instant): boolean {
-    if (this.#known.has(key)) return false;
+  get isExpelled(): boolean {
+    return this.#isExpelled;
+  }
+
+  begin({ key, forMs, isExpelled }: Extract<NodeOrder, { kind: "cut-off" }>): void {
+    const node = this.#node;
+    if (this.#known.has(key)) return;
     this.#known.add(key);
     for (const oldest of this.#known) {
       if (this.#known.size <= REMEMBERED) break;
       this.#known.delete(oldest);
     }
-    this.#until = until;
-    return true;
+    // An expulsion must outlast the grace period, however long that is.
+    const lasting = Math.max(0, isExpelled ? forMs : Math.min(forMs, CUT_OFF_MAX_MS));
+    this.#until = node.now + lasting;
+    this.#isExpelled = isExpelled === true;
+    const why = isExpelled ? "because this node keeps falling silent" : "for a drill";
+    node.out.push({ kind: "cut-off", forMs: lasting });
+    const message = `cut off from the other nodes for ${Math.round(lasting / 1_000)} s, ${why}`;
+    node.out.push(note("warn", "cut-off", message, { forMs: lasting }));
   }
 
-  /** Returns true if the isolation has just ended. */
-  expire(now: Instant): boolean {
-    if (this.#until === undefined || now < this.#until) return false;
+  tick(): void {
+    if (this.#until === undefined || this.#node.now < this.#until) return;
     this.#until = undefined;
-    return true;
+    const reason = this.#isExpelled ? "the expulsion is over" : "the drill is over";
+    this.#node.events.add("coordinator", { kind: "replan", reason });
   }
-}
 
-export function beginCutOff(
-  node: ThisNode,
-  cutOff: CutOff,
-  { key, forMs, isExpelled }: Extract<NodeOrder, { kind: "cut-off" }>,
-): void {
-  // An expulsion must outlast the grace period, however long that is.
-  const lasting = Math.max(0, isExpelled ? forMs : Math.min(forMs, CUT_OFF_MAX_MS));
-  if (!cutOff.begin(key, node.now + lasting)) return;
-  cutOff.isExpelled = isExpelled === true;
-  const why = isExpelled ? "because this node keeps falling silent" : "for a drill";
-  node.out.push({ kind: "cut-off", forMs: lasting });
-  const message = `cut off from the other nodes for ${Math.round(lasting / 1_000)} s, ${why}`;
-  node.out.push(note("warn", "cut-off", message, { forMs: lasting }));
-}
-
-export function endCutOff(node: ThisNode, cutOff: CutOff): void {
-  if (!cutOff.expire(node.now)) return;
-  node.events.add("coordinator", {
-    kind: "replan",
-    reason: cutOff.isExpelled ? "the expulsion is over" : "the drill is over",
-  });
+  nextDeadline(): Instant | undefined {
+    return this.#until;
+  }
 }

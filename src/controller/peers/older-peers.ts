@@ -6,7 +6,7 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
 import { STAY_DOWN } from "./duplicate-name.ts";
 import type { LastContacts } from "./node-contact.ts";
-import { hasCompletedUpgrade } from "./peer-releases.ts";
+import { hasCompletedUpgrade } from "./peer-versions.ts";
 import type { Peers } from "./peers.ts";
 
 /**

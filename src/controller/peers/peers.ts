@@ -1,21 +1,21 @@
-import { earliest } from "../../core/timers.ts";
-import type { Instant, Millis } from "../../core/units.ts";
+import type { Millis } from "../../core/units.ts";
 import { Membership } from "../../membership/membership.ts";
 import { SplitArbitration } from "../../membership/split-arbitration.ts";
 import type { View } from "../../membership/view.ts";
-import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
+import type { ThisNode } from "../contracts/this-node.ts";
 import { Listening } from "../definition/listening.ts";
+import type { Planning } from "../planning/node-planning.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
 import { AdvertWriter } from "./advert-writer.ts";
-import { ServedShares } from "./claim-delay.ts";
+import { Advertiser } from "./advertiser.ts";
 import { CutOff } from "./cut-off.ts";
 import { LinkTable } from "./link-table.ts";
 import { LastContacts } from "./node-contact.ts";
 import { Trust } from "./node-trust.ts";
 import { OwnReport } from "./own-report.ts";
-import { PeerReleases } from "./peer-releases.ts";
-import { Takeovers } from "./release-time.ts";
+import { PeerVersions } from "./peer-versions.ts";
+import { ReleaseWaits } from "./release-waits.ts";
 import { Restarts } from "./restart-grace.ts";
 import { ShortReunions } from "./short-reunions.ts";
 import { FollowedDc } from "./tie-breaker-input.ts";
@@ -37,22 +37,23 @@ export class Peers {
   /** Last incarnation heard of each peer. */
   readonly incarnations = new Map<string, number>();
   readonly lastContacts: LastContacts;
-  readonly releases = new PeerReleases();
-  readonly shares = new ServedShares();
+  readonly versions: PeerVersions;
   readonly links = new LinkTable();
   readonly advert = new AdvertWriter();
+  readonly advertiser: Advertiser;
   readonly listening: Listening;
   /** Asks the tie-breaker of the definition, where there is one. */
   readonly arbitration: SplitArbitration;
   readonly followed = new FollowedDc();
   readonly restarts = new Restarts();
-  readonly takeovers: Takeovers;
-  readonly reunions = new ShortReunions();
-  readonly cutOff = new CutOff();
+  readonly releaseWaits: ReleaseWaits;
+  readonly reunions: ShortReunions;
+  readonly cutOff: CutOff;
   readonly ownReport = new OwnReport();
   readonly trust: Trust;
 
-  constructor({ self, incarnation, definition, stored, now, ...options }: NodeOptions) {
+  constructor(node: ThisNode, { coordinator, executor }: Planning, options: NodeOptions) {
+    const { self, incarnation, definition, stored, now } = options;
     const { nodes, quorum, messaging } = definition;
     const { advertIntervalMs } = messaging;
     this.membership = new Membership({
@@ -65,20 +66,14 @@ export class Peers {
     this.listening = new Listening(advertIntervalMs, options.awaitedUntil);
     if (!options.awaitsLinks) this.listening.begin(now);
     this.arbitration = new SplitArbitration(arbitrationSettings(definition));
-    this.takeovers = new Takeovers(stored.snapshot !== undefined || stored.entries.length > 0);
-    this.trust = new Trust(now);
-  }
-
-  nextDeadline({ now }: NodeFacts): Instant | undefined {
-    return earliest([
-      this.membership.nextDeadline(),
-      this.restarts.nextDeadline(),
-      this.takeovers.nextDeadline(),
-      this.reunions.nextDeadline(now),
-      this.cutOff.until,
-      this.arbitration.nextDeadline(),
-      this.trust.nextDeadline(),
-      this.listening.nextDeadline(),
-    ]);
+    this.releaseWaits = new ReleaseWaits(
+      node,
+      stored.snapshot !== undefined || stored.entries.length > 0,
+    );
+    this.versions = new PeerVersions(node);
+    this.advertiser = new Advertiser(node, executor, this.advert, this.ownReport);
+    this.reunions = new ShortReunions(node);
+    this.cutOff = new CutOff(node);
+    this.trust = new Trust(node, executor, coordinator.status);
   }
 }

@@ -184,7 +184,11 @@ export function tickRestarts(node: ThisNode, restarts: Restarts): void {
  * loses quorum through other losses, since those peers may continue together with the restarted
  * node.
  */
-export function settleRestarts(node: ThisNode, restarts: Restarts, { lost, quorum }: View): void {
+export function reconcileRestarts(
+  node: ThisNode,
+  restarts: Restarts,
+  { lost, quorum }: View,
+): void {
   const { awaited } = restarts;
   const isCutOff = lost.some(({ node: name, reason }) => reason !== "left" && !awaited.has(name));
   if (isCutOff && !quorum.quorate) awaited.clear();

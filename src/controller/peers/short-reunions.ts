@@ -29,7 +29,12 @@ const WAIT_MAX_MS: Millis = 12_000;
  * pulled twice, for a restarted daemon, or with fencing.
  */
 export class ShortReunions {
+  readonly #clock: { readonly now: Instant };
   readonly #peers = new Map<string, Reunion>();
+
+  constructor(clock: { readonly now: Instant }) {
+    this.#clock = clock;
+  }
 
   /**
    * Returns the nodes that were lost again, with the delay for each. `lastChangeAt` is the time of
@@ -74,7 +79,8 @@ export class ShortReunions {
   }
 
   /** The end of the longest running wait, if any. */
-  nextDeadline(now: Instant): Instant | undefined {
+  nextDeadline(): Instant | undefined {
+    const { now } = this.#clock;
     let last: Instant | undefined;
     for (const { until, returnedAt } of this.#peers.values()) {
       if (returnedAt === undefined && until > (last ?? now)) last = until;
@@ -119,7 +125,7 @@ function logWait({ out }: ThisNode, name: string, waitMs: Millis): void {
 
 /** The hold `LOST_AGAIN`. */
 export function reunionWait(node: NodeFacts, reunions: ShortReunions): Wait | undefined {
-  const until = takesOver(node) ? reunions.nextDeadline(node.now) : undefined;
+  const until = takesOver(node) ? reunions.nextDeadline() : undefined;
   return until === undefined ? undefined : waitFor(reunions.awaited(node.now), until);
 }
 

@@ -13,7 +13,7 @@ import { arbitrationSettings } from "../settings/quorum-policy.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { claimDelay } from "./claim-delay.ts";
 import type { CutOff } from "./cut-off.ts";
-import type { Takeovers } from "./release-time.ts";
+import type { ReleaseWaits } from "./release-waits.ts";
 
 /** The last DC that this node followed. */
 export class FollowedDc {
@@ -23,7 +23,7 @@ export class FollowedDc {
 /** Carries out the outputs of the arbitration. */
 export function fromArbitration(
   node: ThisNode,
-  takeovers: Takeovers,
+  releaseWaits: ReleaseWaits,
   cutOff: CutOff,
   outputs: readonly ArbitrationOutput[],
 ): void {
@@ -33,7 +33,7 @@ export function fromArbitration(
         askTieBreaker(node, cutOff, output.ask);
         break;
       case "verdict":
-        gaveVerdict(node, takeovers, output.verdict);
+        gaveVerdict(node, releaseWaits, output.verdict);
         break;
       case "admit":
         node.events.add("cib", { kind: "admit", names: output.names });
@@ -63,17 +63,17 @@ function askTieBreaker(node: ThisNode, cutOff: CutOff, ask: TieBreakerAsk): void
 
 function gaveVerdict(
   node: ThisNode,
-  takeovers: Takeovers,
+  releaseWaits: ReleaseWaits,
   verdict: "granted" | "refused" | "unknown",
 ): void {
   node.events.add("membership", { kind: "tie-break", verdict });
-  node.events.later(() => followVerdict(node, takeovers, verdict));
+  node.events.later(() => followVerdict(node, releaseWaits, verdict));
 }
 
 /** Dismisses the peers that the view excludes after the verdict. */
 function followVerdict(
   node: ThisNode,
-  takeovers: Takeovers,
+  releaseWaits: ReleaseWaits,
   verdict: "granted" | "refused" | "unknown",
 ): void {
   const { quorum } = node.definition;
@@ -83,7 +83,7 @@ function followVerdict(
   if (verdict !== "granted") return;
   for (const other of node.view.quorum.mayDismiss) {
     const { retryMs } = arbitrationSettings(node.definition);
-    takeovers.refused(other, node.now, LOOK_AGAIN_MS + retryMs);
+    releaseWaits.refused(other, node.now, LOOK_AGAIN_MS + retryMs);
     node.out.push(
       note("info", "tie-break-granted", `the tie-breaker chose this side: ${other} is excluded`),
     );
@@ -91,8 +91,8 @@ function followVerdict(
   }
 }
 
-/** To be called whenever view, votes or the DC may have changed. */
-export function settleArbitration(
+/** Tells the arbitration the view, the votes and the DC. To be called whenever they may have changed. */
+export function describeSituation(
   node: ThisNode,
   arbitration: SplitArbitration,
   followed: FollowedDc,

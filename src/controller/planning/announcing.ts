@@ -1,5 +1,5 @@
 import type { Plan } from "../../model/reports/plan.ts";
-import { type KeptResource, keptBy } from "../contracts/kept-resources.ts";
+import { type KeptResource, keptBy } from "../contracts/surplus-copies.ts";
 
 /** Addresses are announced again once all has settled, if a node has joined. */
 export class Announcing {

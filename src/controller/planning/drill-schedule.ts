@@ -17,51 +17,40 @@ const CHECK_INTERVAL_MS: Millis = 600_000;
  * skipped.
  */
 export class DrillSchedule {
-  #lookAt: Instant = Number.NEGATIVE_INFINITY;
-  #for: Definition | undefined;
+  readonly #node: ThisNode;
   /** The zone (IANA name) of the schedules. */
-  readonly timeZone: () => string;
+  readonly #timeZone: () => string;
+  /** The definition whose schedules were last checked, and the time of the next check. */
+  #checked: { readonly definition: Definition; readonly dueAt: Instant } | undefined;
 
-  constructor(timeZone = (): string => UTC) {
-    this.timeZone = timeZone;
+  constructor(node: ThisNode, timeZone = (): string => UTC) {
+    this.#node = node;
+    this.#timeZone = timeZone;
   }
 
-  /** When to check the schedules next; at once after the definition has changed. */
-  lookAt(definition: Definition, now: Instant): Instant {
-    return this.#for === definition ? Math.max(now, this.#lookAt) : now;
+  /** A check is due at once after the definition has changed. */
+  nextDeadline(): Instant | undefined {
+    const { definition, now } = this.#node;
+    if (!isDc(this.#node) || (definition.drills ?? []).length === 0) return undefined;
+    return this.#checked?.definition === definition ? Math.max(now, this.#checked.dueAt) : now;
   }
 
-  looked(definition: Definition, next: Instant): void {
-    this.#for = definition;
-    this.#lookAt = next;
+  tick(): void {
+    const node = this.#node;
+    const dueAt = this.nextDeadline();
+    if (dueAt === undefined) this.#checked = undefined;
+    if (dueAt === undefined || dueAt > node.now) return;
+    const { definition } = node;
+    const timeZone = this.#timeZone();
+    const seconds = Math.floor(node.wall() / 1_000);
+    let next = seconds + CHECK_INTERVAL_MS / 1_000;
+    for (const drill of definition.drills ?? []) {
+      const found = holdingAt(drill.schedule, seconds, timeZone);
+      next = Math.min(next, found.next);
+      if (found.holds && !isBegun(node, drill, seconds, timeZone)) begin(node, drill, seconds);
+    }
+    this.#checked = { definition, dueAt: node.now + (next - seconds) * 1_000 };
   }
-
-  /** Resets the schedule while this node is not responsible for any drill. */
-  forget(): void {
-    this.#for = undefined;
-  }
-}
-
-export function nextDrillCheck(node: NodeFacts, drills: DrillSchedule): Instant | undefined {
-  const { definition } = node;
-  if (!isDc(node) || (definition.drills ?? []).length === 0) return undefined;
-  return drills.lookAt(definition, node.now);
-}
-
-export function tickDrills(node: ThisNode, drills: DrillSchedule): void {
-  const lookAt = nextDrillCheck(node, drills);
-  if (lookAt === undefined) drills.forget();
-  if (lookAt === undefined || lookAt > node.now) return;
-  const { definition } = node;
-  const timeZone = drills.timeZone();
-  const seconds = Math.floor(node.wall() / 1_000);
-  let next = seconds + CHECK_INTERVAL_MS / 1_000;
-  for (const drill of definition.drills ?? []) {
-    const found = holdingAt(drill.schedule, seconds, timeZone);
-    next = Math.min(next, found.next);
-    if (found.holds && !isBegun(node, drill, seconds, timeZone)) begin(node, drill, seconds);
-  }
-  drills.looked(definition, node.now + (next - seconds) * 1_000);
 }
 
 function isBegun(node: NodeFacts, drill: PlannedDrill, now: number, timeZone: string): boolean {

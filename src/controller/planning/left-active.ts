@@ -3,7 +3,7 @@ import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
-import { notedAhead } from "./left-ahead.ts";
+import { notedAhead } from "./left-active-ahead.ts";
 
 /** The resources that still run on a node that left, according to the CIB and the node's own report. */
 export function leftActiveOn(

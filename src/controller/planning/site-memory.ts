@@ -8,11 +8,19 @@ import type { Coordinator } from "./coordinator.ts";
 
 /** Records the site of each resource, so that it is recovered there after the loss of its node. */
 export class SiteMemory {
+  readonly #node: ThisNode;
+  readonly #coordinator: Coordinator;
   /** Each plan is tried once, so that a refusal causes no loop. */
   #seen: Plan | undefined;
 
-  /** To be called after every step. */
-  reconcile(node: ThisNode, { plan, settled }: Coordinator): void {
+  constructor(node: ThisNode, coordinator: Coordinator) {
+    this.#node = node;
+    this.#coordinator = coordinator;
+  }
+
+  reconcile(): void {
+    const node = this.#node;
+    const { plan, settled } = this.#coordinator;
     if (!isDc(node) || !settled || plan === undefined || plan === this.#seen) return;
     this.#seen = plan;
     const { nodes } = node.definition;

@@ -8,11 +8,18 @@ import { leftActiveOn } from "./left-active.ts";
 
 /** Ends the draining of a new witness once nothing can be active there. */
 export class WitnessDrain {
-  /** To be called after every step. */
-  reconcile(node: ThisNode, coordinator: Coordinator): void {
-    if (!isDc(node) || !coordinator.settled) return;
+  constructor(node: ThisNode, coordinator: Coordinator) {
+    this.#node = node;
+    this.#coordinator = coordinator;
+  }
+  readonly #node: ThisNode;
+  readonly #coordinator: Coordinator;
+  reconcile(): void {
+    const node = this.#node;
+    if (!isDc(node) || !this.#coordinator.settled) return;
     for (const name of drainingWitnesses(node.cib, node.definition)) {
-      if (isDrained(node, coordinator, name)) node.records.write(RECORDS.draining, name, false);
+      if (isDrained(node, this.#coordinator, name))
+        node.records.write(RECORDS.draining, name, false);
     }
   }
 }

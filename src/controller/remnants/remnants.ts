@@ -42,7 +42,7 @@ export function remnantsOn(sources: Sources, name: string, policy?: PolicyDefini
     isAway: !node.members().has(name) || status.isLeaving(name),
     unmanaged: leftActiveOn(node, status, name),
     blocks: blocks.on(name, policy),
-    stale: fencing.overlaps.unresolved(node, name)?.resources ?? [],
+    stale: fencing.overlaps.unresolved(name)?.resources ?? [],
   };
 }
 

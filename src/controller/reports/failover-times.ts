@@ -122,7 +122,7 @@ function detectionTime(definition: Definition): Millis {
   const { messaging, choices } = definition;
   const { fencingEnabled, harmlessTwice, noQuorumPolicy } = choices;
   const givesTime = !fencingEnabled && !harmlessTwice && noQuorumPolicy !== "freeze";
-  // Without fencing the lost node gets time to release its resources (`release-time.ts`).
+  // Without fencing the lost node gets time to release its resources (`release-waits.ts`).
   const releaseMs = givesTime ? releaseDelayMs(definition) : 0;
   return Math.round(DETECTION_INTERVALS * messaging.advertIntervalMs + releaseMs);
 }

@@ -10,10 +10,8 @@ import { flawedDevice, flawOf, flawText } from "../../model/definition/stock-fen
 import type { StatusReport, StatusWarning } from "../../model/reports/status-report.ts";
 import { heldBackText } from "../../model/text/status-words.ts";
 import { isDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import type { Fencing } from "../fencing/fencing.ts";
 import { recentFencings } from "../fencing/fencing-records.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
-import { watchdogReport } from "../fencing/own-watchdog.ts";
-import { overlapWarnings } from "../fencing/returned-nodes.ts";
 import { fencingHistory, unfinishedReboot } from "../fencing/unfinished-reboots.ts";
 import { watchdogTargets, watchdogWait, withAgentFacts } from "../settings/fencer-settings.ts";
 import { fencingLimit } from "../settings/fencing-limit.ts";
@@ -26,7 +24,7 @@ type FencingReport = StatusReport["fencing"];
 const LOOK_BACK_MS: Millis = 24 * 3_600_000;
 
 /** The part of `status` that is about fencing. */
-export function fencingReport(node: NodeFacts, fencing: FencingState): FencingReport {
+export function fencingReport(node: NodeFacts, fencing: Fencing): FencingReport {
   const { definition } = node;
   const holds = [...fencing.fencer.held(node.now).values()];
   return {
@@ -39,15 +37,17 @@ export function fencingReport(node: NodeFacts, fencing: FencingState): FencingRe
     })),
     history: fencingHistory(node.cib).slice(0, 20),
     held: heldBackText({ holds, held: null }),
-    ...(definition.fencing.devices.length === 0 ? {} : { limitMs: fencingLimit(node, fencing) }),
+    ...(definition.fencing.devices.length === 0
+      ? {}
+      : { limitMs: fencingLimit(node, fencing.agents) }),
     ...(holds.length === 0 ? {} : { holds }),
-    ...watchdogReport(node, fencing),
+    ...fencing.watchdog.report(),
   };
 }
 
 function lastCheck(
   node: NodeFacts,
-  fencing: FencingState,
+  fencing: Fencing,
   device: string,
 ): FencingReport["devices"][number]["lastCheck"] {
   const check = fencing.checks.last(device);
@@ -60,24 +60,22 @@ function lastCheck(
 export function fencingWarnings(
   node: NodeFacts,
   status: CollectedStatus,
-  fencing: FencingState,
+  fencing: Fencing,
 ): StatusWarning[] {
   const held = fencing.fencer.held(node.now);
-  const failed = [...fencing.failures].flatMap(([key, { count, detail }]) => {
+  const failed = fencing.failures.all().flatMap(({ target, operation, count, detail }) => {
     const failure = { times: count, detail };
-    if (key.startsWith("on ")) {
-      return [warning("UNFENCING_FAILED", { target: key.slice(3), ...failure })];
-    }
-    if (held.has(key)) return [];
+    if (operation === "on") return [warning("UNFENCING_FAILED", { target, ...failure })];
+    if (held.has(target)) return [];
     // If the cluster needs the target's vote, no device was called.
-    const isSpared = reasonNotToFence(node.definition, node.view, key, []) !== undefined;
-    return [warning("FENCING_FAILED", { target: key, ...failure, isSpared })];
+    const isSpared = reasonNotToFence(node.definition, node.view, target, []) !== undefined;
+    return [warning("FENCING_FAILED", { target, ...failure, isSpared })];
   });
   return [
     ...failed,
     ...deviceWarnings(node, fencing),
     ...plugWarnings(node, fencing),
-    ...overlapWarnings(node, fencing),
+    ...fencing.returned.warnings(),
     ...unguarded(node, status),
     ...unreached(node, fencing),
     ...maybeOff(node),
@@ -87,15 +85,15 @@ export function fencingWarnings(
 }
 
 /** One error for each device that might switch the wrong machine. */
-function plugWarnings(node: NodeFacts, fencing: FencingState): StatusWarning[] {
+function plugWarnings(node: NodeFacts, fencing: Fencing): StatusWarning[] {
   if (!node.definition.choices.fencingEnabled) return [];
-  const problems = plugProblems(withAgentFacts(node, fencing));
+  const problems = plugProblems(withAgentFacts(node, fencing.agents));
   return [...new Map(problems.map((each) => [each.device, each])).values()].map(
     ({ device, reason, remedy }) => warning("FENCE_DEVICE_UNSAFE", { device, reason, remedy }),
   );
 }
 
-function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): StatusWarning[] {
+function deviceWarnings(node: NodeFacts, { trust, checks }: Fencing): StatusWarning[] {
   const { nodes, fencing: settings, choices } = node.definition;
   if (!choices.fencingEnabled) return [];
   const found = new Map<string, StatusWarning>();
@@ -112,7 +110,7 @@ function deviceWarnings(node: NodeFacts, { trust, checks }: FencingState): Statu
     for (const use of level) {
       const [device, target] = [use.device.name, use.target];
       // A device that was changed to report no state could never clear the verdict.
-      if (proofOf(use.device) === "none" || !trust.isDistrusted(node, device, target)) continue;
+      if (proofOf(use.device) === "none" || !trust.isDistrusted(device, target)) continue;
       found.set(`${target} ${device}`, warning("FENCE_DEVICE_DISTRUSTED", { device, target }));
     }
   }
@@ -142,7 +140,7 @@ function unguarded(node: NodeFacts, status: CollectedStatus): StatusWarning[] {
 }
 
 /** Devices that only some nodes can call. Fencing still works. */
-function unreached(node: NodeFacts, { checks }: FencingState): StatusWarning[] {
+function unreached(node: NodeFacts, { checks }: Fencing): StatusWarning[] {
   return node.definition.fencing.devices.flatMap(({ name: device }) => {
     const { ok, failsFrom: nodes } = checks.last(device) ?? {};
     return ok && nodes ? warning("FENCE_DEVICE_UNREACHED", { device, nodes }) : [];
@@ -163,7 +161,7 @@ function maybeOff(node: NodeFacts): StatusWarning[] {
   });
 }
 
-function leftOff(node: NodeFacts, { reboots }: FencingState): StatusWarning[] {
+function leftOff(node: NodeFacts, { reboots }: Fencing): StatusWarning[] {
   return node.definition.nodes.flatMap(({ name: target }) => {
     const record = unfinishedReboot(node.cib, target);
     const detail = record && reboots.failure(record);

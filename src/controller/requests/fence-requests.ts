@@ -5,13 +5,11 @@ import type { ControlRequest, FenceReport } from "../../model/reports/control.ts
 import { isDc } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { startFencing } from "../fencing/cluster-fencing.ts";
-import { INTERRUPTED, interruptionText, leaveToSuccessor } from "../fencing/dc-handover.ts";
-import { askDevices } from "../fencing/device-questions.ts";
-import type { FencingAnswer, FencingRequest, FencingState } from "../fencing/fencing-state.ts";
+import { INTERRUPTED, interruptionText } from "../fencing/dc-handover.ts";
+import type { Fencing } from "../fencing/fencing.ts";
+import type { FencingAnswer, FencingRequest } from "../fencing/fencing-types.ts";
 import { watchdogWait } from "../settings/fencer-settings.ts";
 import { fencingTimeout } from "../settings/fencing-priority.ts";
-import type { CollectedStatus } from "../state/collected-status.ts";
 import type { Confirmations } from "../takeover/confirmations.ts";
 
 type FenceRequest = Extract<ControlRequest, { method: "fence" }>;
@@ -20,8 +18,7 @@ type FenceRequest = Extract<ControlRequest, { method: "fence" }>;
 type KeyedRequest = FenceRequest & { readonly key: string };
 
 interface FenceParts {
-  readonly status: CollectedStatus;
-  readonly fencing: FencingState;
+  readonly fencing: Fencing;
   readonly confirmations: Confirmations;
 }
 
@@ -38,17 +35,17 @@ export function handleFenceRequest(
   request: FenceRequest,
   respond: Respond,
 ): void {
-  const { status, fencing, confirmations } = parts;
+  const { fencing, confirmations } = parts;
   const { target, action } = request;
   const { definition } = node;
   if (!definition.nodes.some((each) => each.name === target)) {
     respond(fail("UNKNOWN_NODE", `there is no node ${target}`));
     return;
   }
-  const key = `hand-${fencing.count++}-${target}`;
+  const key = `hand-${fencing.ids.next()}-${target}`;
   const hasWatchdogs = watchdogWait(definition) > 0;
   if (action === "confirm") {
-    confirmations.handle(node, status, fencing, request, respond);
+    confirmations.handle(node, fencing, request, respond);
   } else if (definition.fencing.devices.length === 0 && !(hasWatchdogs && action === "reboot")) {
     const hint = hasWatchdogs
       ? `a watchdog can only reset its node: paceline fence reboot ${target}`
@@ -59,15 +56,15 @@ export function handleFenceRequest(
   } else {
     const run = (): void => switchPower(node, fencing, { ...request, action, key }, respond);
     const interrupt = (): void => respond(fail(INTERRUPTED, interruptionText(node)));
-    leaveToSuccessor(node, fencing, request, respond, () =>
-      action === "on" ? run() : fencing.manualTurns.submit(node, { target, run, interrupt }),
+    fencing.handover.leaveToSuccessor(request, respond, () =>
+      action === "on" ? run() : fencing.manualTurns.submit({ target, run, interrupt }),
     );
   }
 }
 
 function switchPower(
   node: ThisNode,
-  fencing: FencingState,
+  fencing: Fencing,
   { key, target, action, author }: KeyedRequest & { readonly action: FenceOperation },
   respond: Respond,
 ): void {
@@ -77,7 +74,7 @@ function switchPower(
   const incarnation = node.incarnations.get(target);
   const mayRetry = (): boolean =>
     attempts < ATTEMPTS_MAX &&
-    [...fencing.asked.values()].every((each) => each.target !== target) &&
+    fencing.open.of(target).length === 0 &&
     isDc(node) &&
     node.incarnations.get(target) === incarnation &&
     fencing.calls.callers.hasUntried(node, target, since);
@@ -85,7 +82,7 @@ function switchPower(
     if (isAnswered) return;
     if (!said.ok && !said.isInterrupted && mayRetry()) {
       attempts += 1;
-      startFencing(node, fencing, wanted);
+      fencing.requests.start(wanted);
       return;
     }
     isAnswered = true;
@@ -104,13 +101,10 @@ function switchPower(
     answer,
     beforeCommit: (said) => {
       const detail = `${said.detail}; not recorded yet, because that needs a DC with quorum`;
-      fencing.lateReplies.push({
-        at: node.now + COMMIT_MS,
-        send: () => answer({ ...said, detail }),
-      });
+      fencing.handover.replyAt(node.now + COMMIT_MS, () => answer({ ...said, detail }));
     },
   };
-  startFencing(node, fencing, wanted);
+  fencing.requests.start(wanted);
 }
 
 function reportOf(target: string, action: string, answer: FencingAnswer): FenceReport {
@@ -127,16 +121,11 @@ function reportOf(target: string, action: string, answer: FencingAnswer): FenceR
 }
 
 /** Queries the devices. `status` succeeds if any device answers, `test` only if all do. */
-function probe(
-  node: ThisNode,
-  fencing: FencingState,
-  request: KeyedRequest,
-  respond: Respond,
-): void {
+function probe(node: ThisNode, fencing: Fencing, request: KeyedRequest, respond: Respond): void {
   const { key, target, action } = request;
   const startedAt = node.now;
-  const record = fencing.checks.recorder(node, target);
-  askDevices(node, fencing, { key, target, timeoutMs: 30_000 }, (answers) => {
+  const record = fencing.checks.recorder(target);
+  fencing.queries.ask({ key, target, timeoutMs: 30_000 }, (answers) => {
     if (answers.length === 0 && levelsFor(node.definition.fencing, target).flat().length > 0) {
       respond(fail(INTERRUPTED, interruptionText(node)));
       return;

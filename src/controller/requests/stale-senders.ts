@@ -2,8 +2,7 @@ import type { ControlFailure, ControlRequest } from "../../model/reports/control
 import { isQuorate } from "../contracts/node-facts.ts";
 import { fail } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
-import { isKeptOut, mayRunStaleCopies } from "../fencing/returned-nodes.ts";
+import type { Fencing } from "../fencing/fencing.ts";
 
 /** `mayEnd`: the sender has not said yet whether it runs stale copies. */
 export interface Refusal {
@@ -17,7 +16,7 @@ export interface Refusal {
  */
 export function staleSenderRefusal(
   node: ThisNode,
-  fencing: FencingState,
+  fencing: Fencing,
   from: string,
   request: ControlRequest,
 ): Refusal | undefined {
@@ -29,23 +28,23 @@ export function staleSenderRefusal(
     );
     return { failure, mayEnd: false };
   }
-  if (!isChange(request) || !mayRunStaleCopies(node, fencing, from)) return undefined;
+  if (!isChange(request) || !fencing.returned.mayRunStaleCopies(from)) return undefined;
   const failure = fail(
     "RECORDED_AS_OFF",
     `${from} is recorded as off and has not rejoined: nothing was changed`,
     "run the command on another node",
   );
-  return { failure, mayEnd: !isKeptOut(node, fencing, from) };
+  return { failure, mayEnd: !fencing.returned.isKeptOut(from) };
 }
 
 /** A node that resumes while it is cut off finds no DC that could refuse the request. */
 function isFencingSuccessor(
   node: ThisNode,
-  { stale }: FencingState,
+  { stale }: Fencing,
   { action, target }: Extract<ControlRequest, { method: "fence" }>,
 ): boolean {
   if (isQuorate(node) || (action !== "off" && action !== "reboot")) return false;
-  return !node.members().has(target) && stale.mayBeCountedOffBy(node, target);
+  return !node.members().has(target) && stale.mayBeCountedOffBy(target);
 }
 
 /** The changes that agents and their handlers can request. */

@@ -19,7 +19,7 @@ import type { Forecast } from "../forecast/loss-forecast.ts";
 import { forecastLoss } from "../forecast/loss-forecast.ts";
 import type { ForecastWorld } from "../forecast/loss-scenario.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
-import { releaseMs } from "../peers/release-time.ts";
+import { releaseMs } from "../peers/release-waits.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { actionTimes } from "../reports/action-times.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";

@@ -26,10 +26,12 @@ interface Run {
  * completes it. The rollback is conditional on the watched version and is not watched itself, so it happens once.
  */
 export class ChangeWatcher {
+  readonly #node: ThisNode;
   readonly #isSettled: () => boolean;
   #run: Run | undefined;
 
-  constructor(isSettled: () => boolean) {
+  constructor(node: ThisNode, isSettled: () => boolean) {
+    this.#node = node;
     this.#isSettled = isSettled;
   }
 
@@ -37,7 +39,8 @@ export class ChangeWatcher {
     return this.#run?.due;
   }
 
-  reconcile(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     const { definition } = node.cib;
     if (definition?.watch === undefined || !isWatchOpen(definition.watch) || !isDc(node)) {
       this.#run = undefined;
@@ -52,11 +55,12 @@ export class ChangeWatcher {
     const run = this.#run;
     if (run.due === undefined || node.now < run.due) return;
     run.due = undefined;
-    if (watch.state === "watching") this.#observe(node, run);
-    else this.#rollBack(node, run, watch);
+    if (watch.state === "watching") this.#observe(run);
+    else this.#rollBack(run, watch);
   }
 
-  #observe(node: ThisNode, run: Run): void {
+  #observe(run: Run): void {
+    const node = this.#node;
     const wasSettled = this.#isSettled();
     const respond: Respond = (reply) => {
       const isSettled = wasSettled && this.#isSettled();
@@ -69,7 +73,8 @@ export class ChangeWatcher {
     node.events.add("requests", { kind: "handle", request: { method: "status" }, respond });
   }
 
-  #rollBack(node: ThisNode, run: Run, { reason }: ChangeWatch): void {
+  #rollBack(run: Run, { reason }: ChangeWatch): void {
+    const node = this.#node;
     const request = {
       method: "config-rollback",
       version: run.version - 1,

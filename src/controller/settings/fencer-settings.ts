@@ -10,20 +10,13 @@ import type {
   FencingDevice,
   FencingSettings,
 } from "../../model/definition/definition.ts";
-import { fenceLoopLimits } from "../../model/definition/fence-loop.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
 import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
-import type { ThisNode } from "../contracts/this-node.ts";
 
 export interface KnownFenceAgents {
   /** The metadata of the fence agents that have been read so far. */
   readonly agentFacts: ReadonlyMap<string, FenceAgentFacts>;
-}
-
-interface FencerSetup extends KnownFenceAgents {
-  /** The nodes with a usable watchdog in the fencer's latest configuration. */
-  watchdogTargets: string;
 }
 
 /** The name of the pseudo-device that waits for a node's own watchdog. */
@@ -50,10 +43,9 @@ export function watchdogTargets(node: NodeFacts): string[] {
 }
 
 /** The fencing settings with the watchdog as the last level of every node that has one. */
-export function withWatchdog(node: NodeFacts, fencing: FencerSetup): FencingSettings {
+export function withWatchdog(node: NodeFacts, fencing: KnownFenceAgents): FencingSettings {
   const settings = withAgentFacts(node, fencing);
   const targets = watchdogTargets(node);
-  fencing.watchdogTargets = targets.join(" ");
   if (targets.length === 0) return settings;
   const wait = watchdogWait(node.definition);
   const options = new Map([
@@ -112,10 +104,4 @@ function withFacts(device: FencingDevice, fencing: KnownFenceAgents): FencingDev
   if (facts.unfences && !options.has("provides")) options.set("provides", "unfencing");
   if (facts.onTarget && !options.has("on-target")) options.set("on-target", "true");
   return { ...device, options, ...(declared && { declared }) };
-}
-
-export function configureFencing(node: ThisNode, fencing: FencerSetup): void {
-  const settings = withWatchdog(node, fencing);
-  const loop = fenceLoopLimits(node.definition.policy.properties);
-  node.events.add("fencer", { kind: "configure", settings, loop });
 }

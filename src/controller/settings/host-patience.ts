@@ -14,7 +14,7 @@ const STALL_FLOOR_MS: Millis = 300;
  * Decides for how many silent daemons a node may wait while their hosts answer (`host-probes.ts`).
  *
  * A waiting node notices its own isolation later. That is harmful only if peers rely on it to
- * release resources in time (`release-time.ts`). It then waits for one node at most, and only if
+ * release resources in time (`release-waits.ts`). It then waits for one node at most, and only if
  * quorum survives any single loss. In that case, and with a watchdog (`watchdog-times.ts`), timing
  * depends on VRRP's bound, so the wait never exceeds it.
  */

@@ -8,8 +8,8 @@ import type { Coordination, StandingMessage, StandingOrders } from "../contracts
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ActiveDefinition } from "../definition/active-definition.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
+import { noQuorumPolicyOf } from "../peers/effective-policy.ts";
 import type { Peers } from "../peers/peers.ts";
-import { noQuorumPolicyOf } from "../peers/planning-gate.ts";
 import { isPlainMajority } from "../settings/quorum-policy.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import { ASK_MS, continuesAlone, leaseMs, UNKNOWN_ID } from "./standing-order.ts";

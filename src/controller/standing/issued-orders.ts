@@ -14,8 +14,8 @@ import {
 } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { peerGraceMs } from "../grace/grace-agreement.ts";
+import { awaitsLost } from "../peers/effective-policy.ts";
 import type { Peers } from "../peers/peers.ts";
-import { awaitsLost } from "../peers/planning-gate.ts";
 import type { Coordinator } from "../planning/coordinator.ts";
 import { isPlainMajority } from "../settings/quorum-policy.ts";
 import { firstStarts, withinLimits } from "./first-starts.ts";
@@ -211,7 +211,7 @@ export function awaitsStandingOrders(
 }
 
 /** Withdraws the orders once they are all that keeps the DC from planning. Called after every step. */
-export function settleIssued(
+export function withdrawIssued(
   node: ThisNode,
   peers: Peers,
   coordinator: Coordinator,

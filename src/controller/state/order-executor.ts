@@ -7,10 +7,10 @@ import type { LocalManager } from "../../lrm/local-manager.ts";
 import type { AgentCommand, LocalStatus, OperationRequest } from "../../model/agents/operation.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import { FEATURES } from "../../model/cluster/feature.ts";
-import { keptNote } from "../contracts/kept-resources.ts";
 import type { MemberInput } from "../contracts/machine-inputs.ts";
 import type { Coordination, NodeMessage, NodeOrder } from "../contracts/node-message.ts";
 import { statusDelta } from "../contracts/status-delta.ts";
+import { keptNote } from "../contracts/surplus-copies.ts";
 
 export type MemberOutput =
   | { readonly kind: "tell"; readonly node: string; readonly message: NodeMessage }

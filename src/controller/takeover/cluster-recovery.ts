@@ -69,7 +69,7 @@ export class ClusterRecovery {
   }
 
   /** To be called after every step. */
-  settle({ now }: ThisNode): void {
+  reconcile({ now }: ThisNode): void {
     if (this.#attempt !== undefined && now >= this.#attempt.until)
       this.#finish(timedOut(this.#attempt));
   }

@@ -1,12 +1,11 @@
 import type { Instant, Millis } from "../../core/units.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { ControlFailure, ControlRequest, FenceReport } from "../../model/reports/control.ts";
-import { followsDc, isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
+import { isQuorate, type NodeFacts } from "../contracts/node-facts.ts";
 import { fail, ok, type Respond } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { confirmOff } from "../fencing/cluster-fencing.ts";
-import type { FencingAnswer, FencingState } from "../fencing/fencing-state.ts";
-import type { CollectedStatus } from "../state/collected-status.ts";
+import type { Fencing } from "../fencing/fencing.ts";
+import type { FencingAnswer } from "../fencing/fencing-types.ts";
 import type { TakeoverRecord } from "./takeover-record.ts";
 
 type Confirmation = Pick<
@@ -51,13 +50,7 @@ export class Confirmations {
     return first && first.since + TIMEOUT_MS;
   }
 
-  handle(
-    node: ThisNode,
-    status: CollectedStatus,
-    fencing: FencingState,
-    request: Confirmation,
-    respond: Respond,
-  ): void {
+  handle(node: ThisNode, fencing: Fencing, request: Confirmation, respond: Respond): void {
     const { target, author } = request;
     const refusal = this.#refusal(node, request);
     if (refusal !== undefined) {
@@ -71,7 +64,7 @@ export class Confirmations {
     for (const { name } of isQuorate(node) ? [] : (node.view?.peers ?? [])) {
       node.send(name, { t: "confirmed", target, author });
     }
-    acceptConfirmation(node, status, fencing, request, (said) => {
+    acceptConfirmation(fencing, request, (said) => {
       if (!said.ok && this.#pending.delete(pending)) respond(ok(reportOf(target, said)));
     });
     node.events.atLast(() => {
@@ -84,9 +77,7 @@ export class Confirmations {
     });
   }
 
-  /** To be called after every step. */
-  settle(node: NodeFacts, fencing: FencingState): void {
-    leaveToDc(node, fencing);
+  reconcile(node: NodeFacts): void {
     for (const pending of this.#pending) {
       const { target, respond, since, awaitsTieBreaker, earlier } = pending;
       const record = confirmationsOf(node, target).find(({ id }) => !earlier.includes(id));
@@ -115,14 +106,12 @@ export class Confirmations {
 
 /** Counts a node as off on this member. The member that is or becomes the DC commits that. */
 export function acceptConfirmation(
-  node: ThisNode,
-  status: CollectedStatus,
-  fencing: FencingState,
+  fencing: Fencing,
   { target, author }: Confirmation,
   answer: (said: FencingAnswer) => void = () => undefined,
 ): void {
-  confirmOff(node, status, fencing, {
-    key: `hand-${fencing.count++}-${target}`,
+  fencing.requests.confirmOff({
+    key: `hand-${fencing.ids.next()}-${target}`,
     target,
     operation: "off",
     reason: `${author} confirmed it`,
@@ -137,15 +126,6 @@ function confirmationsOf({ cib }: NodeFacts, name: string): FencingRecord[] {
   return cib.fencing.filter(
     ({ target, outcome }) => target === name && outcome === "confirmed-by-operator",
   );
-}
-
-/** Forgets confirmations once another node is the DC. They could be outdated by the time that this node is. */
-function leaveToDc(node: NodeFacts, { uncommitted }: FencingState): void {
-  if (!followsDc(node)) return;
-  for (const entry of [...uncommitted]) {
-    if (entry.record.outcome === "confirmed-by-operator" && !entry.proposed)
-      uncommitted.splice(uncommitted.indexOf(entry), 1);
-  }
 }
 
 function reportOf(

@@ -5,7 +5,6 @@ import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import { ClusterRecovery } from "./cluster-recovery.ts";
 import { Confirmations } from "./confirmations.ts";
@@ -22,6 +21,9 @@ const STABLE_MS: Millis = 3_000;
 
 /** The controller's side of `consensus/takeover.ts` and `consensus/boot-wait.ts`. */
 export class ForcedTakeovers {
+  readonly #node: ThisNode;
+  readonly #store: ReplicatedCib;
+  readonly #status: CollectedStatus;
   /** The records of a node that has yielded, until this leader has become the DC. */
   #formerRecords: FormerRecords | undefined;
   readonly record: TakeoverRecord;
@@ -34,9 +36,15 @@ export class ForcedTakeovers {
   #recordedSince: Instant | undefined;
 
   constructor(
+    node: ThisNode,
+    store: ReplicatedCib,
+    status: CollectedStatus,
     { hasBooted = false, stateDir = "/var/lib/paceline" }: NodeOptions,
     arbitration: SplitArbitration,
   ) {
+    this.#node = node;
+    this.#store = store;
+    this.#status = status;
     this.record = new TakeoverRecord(arbitration);
     this.confirmations = new Confirmations(this.record);
     this.#arbitration = arbitration;
@@ -49,36 +57,34 @@ export class ForcedTakeovers {
   }
 
   /** A node without a vote need not have seen the latest records. */
-  receiveRecords({ definition }: NodeFacts, from: string, records: FormerRecords): void {
+  receiveRecords(from: string, records: FormerRecords): void {
+    const { definition } = this.#node;
     if (definition.nodes.some(({ name, votes }) => name === from && votes > 0))
       this.#formerRecords = records;
   }
 
-  /** To be called after every step. */
-  settle(
-    node: ThisNode,
-    store: ReplicatedCib,
-    status: CollectedStatus,
-    fencing: FencingState,
-  ): void {
+  reconcile(): void {
+    const node = this.#node;
+    const store = this.#store;
     if (this.#hasBooted && store.isDurablyCurrent) {
       this.#hasBooted = false;
       node.out.push({ kind: "boot-wait-over" });
     } else if (this.#hasBooted && store.isWaitingAfterBoot) {
-      this.#readTieBreaker(node, this.#arbitration.report());
+      this.#readTieBreaker(this.#arbitration.report());
     }
     if (this.#formerRecords !== undefined && isDc(node)) {
       restoreRecords(node, this.#formerRecords);
       this.#formerRecords = undefined;
     }
-    this.#saved.settle(node, store, status);
-    this.record.settle(node);
-    this.confirmations.settle(node, fencing);
-    this.survivor.settle(node, store);
-    this.recovery.settle(node);
+    this.#saved.reconcile(node, store, this.#status);
+    this.record.reconcile(node);
+    this.confirmations.reconcile(node);
+    this.survivor.reconcile(node, store);
+    this.recovery.reconcile(node);
   }
 
-  #readTieBreaker(node: ThisNode, report: ArbitrationReport | undefined): void {
+  #readTieBreaker(report: ArbitrationReport | undefined): void {
+    const node = this.#node;
     if (report?.answeredAt !== undefined && recordsThisSide(node, report)) {
       this.#recordedSince ??= report.answeredAt;
       if (report.answeredAt >= this.#recordedSince + STABLE_MS) {

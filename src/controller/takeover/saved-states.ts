@@ -26,7 +26,7 @@ export class SavedStates {
     this.#stateDir = stateDir;
   }
 
-  settle(node: ThisNode, store: ReplicatedCib, status: CollectedStatus): void {
+  reconcile(node: ThisNode, store: ReplicatedCib, status: CollectedStatus): void {
     for (const state of store.savedStates) {
       const { id, changes } = state;
       if (recordOf(node.cib, RECORDS.setAside.of(id), node.self) === "acknowledged") {

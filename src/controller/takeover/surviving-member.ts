@@ -14,7 +14,7 @@ import type {
 import { fail } from "../contracts/replies.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ReplicatedCib } from "../definition/replicated-cib.ts";
-import type { FencingState } from "../fencing/fencing-state.ts";
+import type { Fencing } from "../fencing/fencing.ts";
 import { showsLife } from "../peers/node-contact.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
@@ -28,7 +28,7 @@ export interface SurvivorParts {
   readonly store: ReplicatedCib;
   readonly peers: Peers;
   readonly status: CollectedStatus;
-  readonly fencing: FencingState;
+  readonly fencing: Fencing;
 }
 
 type Answer = (answer: RecoveryAnswer) => void;
@@ -66,7 +66,7 @@ export class SurvivingMember {
   }
 
   /** To be called after every step. */
-  settle(node: NodeFacts, store: ReplicatedCib): void {
+  reconcile(node: NodeFacts, store: ReplicatedCib): void {
     for (const each of this.#continuing) {
       const isStored = compareEpochs(store.epoch, each.epoch) === "newer" && store.isDurablyCurrent;
       const isDone = isStored && isQuorate(node) && each.unrecorded.size === 0;
@@ -131,7 +131,7 @@ function stateOf({ node, store }: SurvivorParts): SurvivorState {
 
 /** Returns the nodes that are to be recorded as off. Each leaves the set once its record is committed. */
 function takeOver(
-  { node, status, fencing }: SurvivorParts,
+  { node, fencing }: SurvivorParts,
   { survivors, off, author }: RecoveryOrder,
 ): Set<string> {
   const fact = { code: "CLUSTER_RECOVERED", stateOf: node.self, survivors, off, author } as const;
@@ -141,7 +141,7 @@ function takeOver(
   node.events.add("cib", { kind: "recover" });
   const unrecorded = new Set(off);
   for (const target of off) {
-    acceptConfirmation(node, status, fencing, { target, author }, () => unrecorded.delete(target));
+    acceptConfirmation(fencing, { target, author }, () => unrecorded.delete(target));
   }
   return unrecorded;
 }

@@ -31,7 +31,7 @@ export class TakeoverRecord {
   }
 
   /** To be called after every step. */
-  settle(node: NodeFacts): void {
+  reconcile(node: NodeFacts): void {
     for (const { name } of node.definition.nodes) {
       if (!this.isPending(node, name)) continue;
       const finding = this.#arbitration.report()?.finding;

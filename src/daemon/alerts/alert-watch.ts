@@ -1,4 +1,4 @@
-import { KEPT_HERE } from "../../controller/contracts/kept-resources.ts";
+import { KEPT_HERE } from "../../controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../controller/contracts/node-io.ts";
 import type { NodeBelief } from "../../controller/node.ts";
 import type { Machine } from "../../core/machine.ts";

@@ -4,7 +4,7 @@ import type { Millis } from "../../core/units.ts";
  * Figures of the failure detector, each with its reason. With interval I, no loss and no lateness a
  * silent peer is down 0.5 I after it was suspected. That is 1.25 I after its last frame at first, and little more
  * than I once its advertisements have come regularly: it is down after 1508 ms at 1 s, 158 ms at 100 ms, 19 ms at 10 ms.
- * Both sides of a cut must wait about equally long: without fencing, the release wait (`release-time.ts`) relies on it.
+ * Both sides of a cut must wait about equally long: without fencing, the release wait (`release-waits.ts`) relies on it.
  */
 
 /** An advertisement is missing when it is later than this share of the interval. */

@@ -9,7 +9,7 @@ import { isBarred, underArbitration } from "../settings/quorum-policy.ts";
 import { acceptsTwoOwners, hasRegister } from "../settings/voting-rules.ts";
 import type { CollectedStatus } from "../state/collected-status.ts";
 import type { Peers } from "./peers.ts";
-import { nodesStillReleasing } from "./release-time.ts";
+import { nodesStillReleasing } from "./release-waits.ts";
 import { awaitsRestart } from "./restart-grace.ts";
 import { reunionWait } from "./short-reunions.ts";
 
@@ -71,6 +71,6 @@ export function awaitsLost(node: NodeFacts, peers: Peers, status: CollectedStatu
     peers.arbitration.isDeciding() ||
     awaitsRestart(peers.restarts) ||
     reunionWait(node, peers.reunions) !== undefined ||
-    nodesStillReleasing(node, peers.takeovers, status).length > 0
+    nodesStillReleasing(node, peers.releaseWaits, status).length > 0
   );
 }

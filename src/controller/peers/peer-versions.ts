@@ -3,7 +3,7 @@ import { RECORDS } from "../../cib/records.ts";
 import type { SeatSupport } from "../../membership/seats.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import type { PeerEvent } from "../../model/cluster/peer.ts";
-import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
+import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
 /**
@@ -16,8 +16,13 @@ const LEVEL = { epochs: 4, seats: 5 } as const;
  * Tracks which protocol level each node follows. A peer's last advertisement decides. For a peer that this daemon
  * has not heard, the records in the CIB do.
  */
-export class PeerReleases {
+export class PeerVersions {
+  readonly #node: ThisNode;
   readonly #levels = new Map<string, number>();
+
+  constructor(node: ThisNode) {
+    this.#node = node;
+  }
 
   heard(event: PeerEvent): void {
     if (event.kind === "peer-up") this.#levels.set(event.node, event.advert.level ?? 0);
@@ -25,12 +30,14 @@ export class PeerReleases {
   }
 
   /** The nodes that were last heard with a release before 0.4. */
-  olderNodes({ definition }: NodeFacts): string[] {
+  olderNodes(): string[] {
+    const { definition } = this.#node;
     return definition.nodes.flatMap(({ name }) => (this.#levels.get(name) === 0 ? name : []));
   }
 
   /** The nodes that are not known to support a level. */
-  #below(node: NodeFacts, level: number): string[] {
+  #below(level: number): string[] {
+    const node = this.#node;
     const isCurrent = (name: string): boolean => {
       const heard = this.#levels.get(name);
       if (name === node.self || heard !== undefined) return (heard ?? level) >= level;
@@ -39,18 +46,19 @@ export class PeerReleases {
     return node.definition.nodes.map(({ name }) => name).filter((name) => !isCurrent(name));
   }
 
-  seatSupport(node: NodeFacts): SeatSupport {
-    const older = this.#below(node, LEVEL.seats);
+  seatSupport(): SeatSupport {
+    const older = this.#below(LEVEL.seats);
     if (older.length === 0) return "all";
     return older.some((name) => this.#levels.has(name)) ? "lacking" : "unknown";
   }
 
   /** On the DC: writes each record once all nodes are upgraded, and keeps it up to date from then on. */
-  record(node: ThisNode): void {
+  reconcile(): void {
+    const node = this.#node;
     const { nodes } = node.definition;
     if (!isDc(node) || nodes.length < 2 || node.cib.definition === undefined) return;
     for (const level of Object.values(LEVEL)) {
-      const older = this.#below(node, level);
+      const older = this.#below(level);
       const record = RECORDS.level.of(level);
       if (recordOf(node.cib, record, CLUSTER) === undefined && older.length > 0) continue;
       const names = nodes.flatMap(({ name }) => (older.includes(name) ? [] : name));

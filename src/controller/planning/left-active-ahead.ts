@@ -5,7 +5,7 @@ import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { Coordinator } from "./coordinator.ts";
-import { staysActive } from "./stays-active.ts";
+import { plannedLeftActive } from "./left-active-planned.ts";
 
 /*
  * Resources that must not be stopped (unmanaged or in maintenance) keep running when their node leaves. If the
@@ -24,7 +24,7 @@ export function noteAhead(node: ThisNode, coordinator: Coordinator, leaver: stri
   if (node.definition.choices.fencingEnabled || !endsQuorum(node, coordinator, leaver)) return;
   for (const name of node.view?.members ?? []) {
     if (name !== leaver)
-      keep(node, name, withoutManaged(coordinator, staysActive(coordinator, name)));
+      keep(node, name, withoutManaged(coordinator, plannedLeftActive(coordinator, name)));
   }
 }
 
@@ -54,7 +54,7 @@ function withoutManaged(
 
 /**
  * Updates the attributes when the cluster has settled with quorum. A lost node's attribute is deleted, because
- * its guardian stops everything except the resources of its own record (`kept-running.ts`).
+ * its guardian stops everything except the resources of its own record (`left-active-guarded.ts`).
  */
 export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
   const { status } = coordinator;
@@ -62,7 +62,11 @@ export function noteSettled(node: ThisNode, coordinator: Coordinator): void {
   if (names.some((name) => status.isLeaving(name))) return;
   const isFenced = node.definition.choices.fencingEnabled;
   for (const name of names) {
-    keep(node, name, isFenced ? [] : withoutManaged(coordinator, staysActive(coordinator, name)));
+    keep(
+      node,
+      name,
+      isFenced ? [] : withoutManaged(coordinator, plannedLeftActive(coordinator, name)),
+    );
   }
   for (const { name } of node.definition.nodes) {
     // A node that this daemon has never seen keeps its attribute, which is all that is known about it.

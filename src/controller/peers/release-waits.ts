@@ -37,14 +37,16 @@ const DECIDED_WITHIN_INTERVALS = 20;
  *    its daemon, and its resources keep running while its guardian waits or the new daemon listens.
  *    It is given that time, counted from the first quorum. A new cluster skips this wait.
  */
-export class Takeovers {
+export class ReleaseWaits {
+  readonly #clock: { readonly now: Instant };
   readonly #lost = new Map<string, LostOwner>();
   /** This node has been in a view with quorum. */
   hasMetQuorum = false;
   /** The cluster committed something before this incarnation of the node. */
   readonly hasServed: boolean;
 
-  constructor(hasServed = false) {
+  constructor(clock: { readonly now: Instant }, hasServed = false) {
+    this.#clock = clock;
     this.hasServed = hasServed;
   }
 
@@ -122,7 +124,8 @@ export class Takeovers {
   }
 
   /** Marks expired waits. The coordinator plans in the same step if it needs to. */
-  expire(now: Instant): void {
+  tick(): void {
+    const { now } = this.#clock;
     for (const [name, lost] of this.#lost) {
       if (!lost.isOver && lost.until <= now) this.#lost.set(name, { ...lost, isOver: true });
     }
@@ -159,9 +162,9 @@ const JUST_LOST = {
 };
 
 /** Starts the waits for the nodes that a new view has lost or that were never members. */
-export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View): void {
+export function beginReleaseWaits(node: NodeFacts, releaseWaits: ReleaseWaits, view: View): void {
   const { now } = node;
-  for (const name of view.members) takeovers.over(name);
+  for (const name of view.members) releaseWaits.over(name);
   const { nodes } = node.definition;
   const noticesWithinMs = noticeMs(node.definition);
   const witnesses = nodes
@@ -169,22 +172,22 @@ export function noteTakeovers(node: NodeFacts, takeovers: Takeovers, view: View)
     .filter((name) => isIdleWitness(node.cib, node.definition, name));
   const plansWithinMs = planningMs(node.definition);
   for (const { node: name, reason } of view.lost) {
-    if (reason === "left" || witnesses.includes(name)) takeovers.over(name);
-    else takeovers.lost(name, now, noticesWithinMs + plansWithinMs);
+    if (reason === "left" || witnesses.includes(name)) releaseWaits.over(name);
+    else releaseWaits.lost(name, now, noticesWithinMs + plansWithinMs);
   }
   const owners = view.elsewhere.filter((name) => !witnesses.includes(name));
-  if (view.quorum.quorate && !takeovers.hasMetQuorum) {
-    takeovers.hasMetQuorum = true;
-    for (const name of unheardOwners(node, takeovers, view)) {
-      takeovers.unheard(name, now, GUARDED_MS + noticesWithinMs);
+  if (view.quorum.quorate && !releaseWaits.hasMetQuorum) {
+    releaseWaits.hasMetQuorum = true;
+    for (const name of unheardOwners(node, releaseWaits, view)) {
+      releaseWaits.unheard(name, now, GUARDED_MS + noticesWithinMs);
     }
   }
-  takeovers.heard(owners, now, noticesWithinMs);
+  releaseWaits.heard(owners, now, noticesWithinMs);
 }
 
 /** Rule 7: the nodes that may have been running resources since before this daemon started. */
-function unheardOwners(node: NodeFacts, takeovers: Takeovers, view: View): string[] {
-  if (!takeovers.hasServed) return [];
+function unheardOwners(node: NodeFacts, releaseWaits: ReleaseWaits, view: View): string[] {
+  if (!releaseWaits.hasServed) return [];
   return node.definition.nodes
     .filter(
       ({ name }) => !isIdleWitness(node.cib, node.definition, name) && !view.members.includes(name),
@@ -195,14 +198,14 @@ function unheardOwners(node: NodeFacts, takeovers: Takeovers, view: View): strin
 /** Rule 1: the nodes whose wait is running. Plans and standing orders are suspended meanwhile. */
 export function nodesStillReleasing(
   node: NodeFacts,
-  takeovers: Takeovers,
+  releaseWaits: ReleaseWaits,
   status: CollectedStatus,
 ): string[] {
   const { now } = node;
   if (!givesTime(node)) return [];
   const { harmlessTwice, noQuorumPolicy } = node.definition.choices;
   const only = { refused: noQuorumPolicy === "ignore", long: harmlessTwice };
-  return takeovers
+  return releaseWaits
     .awaited(now, { ...only, heard: noQuorumPolicy === "freeze" })
     .filter((name) => mayRun(status, name));
 }

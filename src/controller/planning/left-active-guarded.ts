@@ -23,7 +23,7 @@ import type { Coordinator } from "./coordinator.ts";
  *    of that record, or once the node is fenced or confirmed off.
  * 4. While the node is away, all entries count as active there (`left-active.ts`).
  */
-export class KeptRunning {
+export class GuardedLeftActive {
   /** The resources that this node's guardian leaves running; undefined until the CIB has caught up. */
   list: readonly string[] | undefined;
   #followed: Cib | undefined;
