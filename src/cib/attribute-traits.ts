@@ -8,9 +8,19 @@ const ROWS = { permanent: rowsOf("permanent"), transient: rowsOf("transient") };
 
 /** Whether an attribute has a trait. It may be a record, or any other attribute. */
 export function hasTrait(lifetime: Lifetime, name: string, trait: Trait): boolean {
+  return rowOf(lifetime, name)?.traits.includes(trait) ?? hasDefaultTrait(lifetime, name, trait);
+}
+
+export function hasRow(lifetime: Lifetime, name: string): boolean {
+  return rowOf(lifetime, name) !== undefined;
+}
+
+function rowOf(
+  lifetime: Lifetime,
+  name: string,
+): { readonly traits: readonly Trait[] } | undefined {
   const { byName, families } = ROWS[lifetime];
-  const row = byName.get(name) ?? families.find(({ prefix }) => name.startsWith(prefix));
-  return row?.traits.includes(trait) ?? hasDefaultTrait(lifetime, name, trait);
+  return byName.get(name) ?? families.find(({ prefix }) => name.startsWith(prefix));
 }
 
 /**

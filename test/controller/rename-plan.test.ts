@@ -6,6 +6,8 @@ import {
   RECORD_PREFIX,
 } from "../../src/cib/agent-records.ts";
 import { applyCommand, emptyCib } from "../../src/cib/apply-command.ts";
+import { CLUSTER, recordCommand, recordOf } from "../../src/cib/record-access.ts";
+import { RECORDS } from "../../src/cib/records.ts";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { planRenames } from "../../src/controller/renames/rename-plan.ts";
 import type { CibCommand, OverrideKind } from "../../src/model/cluster/cib.ts";
@@ -187,4 +189,13 @@ test("an attribute that a rule still uses keeps its name, and a pattern causes a
     store.commit({ kind: "set-attribute", node: "n1", name, value: "1" });
   expect(store.apply(plain("b"), rule).warnings[0]?.code).toBe("RENAME_CHANGES_PATTERN");
   expect(store.cib.attributes?.map(({ name }) => name)).toEqual(["a-ok", "master-b"]);
+});
+
+test("a drill that is named after a renamed resource still finds when it began", () => {
+  const record = RECORDS.drillBegun.of("weekly-web");
+  const store = new Store(ip("web", 1)).commit(recordCommand(record, CLUSTER, 100));
+  store.apply(ip("www", 1));
+  expect(recordOf(store.cib, record, CLUSTER)).toBe(100);
+  store.commit(recordCommand(record, CLUSTER, 200));
+  expect(recordOf(store.cib, record, CLUSTER)).toBe(200);
 });

@@ -1,5 +1,5 @@
 import { RECORD_PREFIX } from "../../cib/agent-records.ts";
-import { hasTrait } from "../../cib/attribute-traits.ts";
+import { hasRow, hasTrait } from "../../cib/attribute-traits.ts";
 import type { ResourceTraits } from "../../config/rename/resource-likeness.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 
@@ -20,7 +20,7 @@ export function ownedAttributes(cib: Cib, resources: Iterable<ResourceTraits>): 
   return [...new Set(cib.attributes?.map(({ name }) => name))].flatMap((name) => {
     const isRecord = name.startsWith(RECORD_PREFIX);
     if (!hasTrait("permanent", name, "requested")) return [];
-    if (!isRecord && name.startsWith("paceline-")) return [];
+    if (!isRecord && (hasRow("permanent", name) || name.startsWith("paceline-"))) return [];
     const start = isRecord ? RECORD_PREFIX.length : 0;
     const found = ownerOf(name.slice(start).replace(/(\/.*|:\d+)$/, ""), isRecord, primitives);
     if (found === undefined) return [];
