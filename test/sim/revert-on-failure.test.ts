@@ -213,12 +213,12 @@ test("refuses changes of membership, databases and storage", () => {
   expect(cib()?.definition?.version).toBe(1);
 });
 
-test("refuses while the release of a node is unknown", () => {
+test("watches a change while a node has never been heard", () => {
   const { cluster } = smallCluster(1, profileOf("calm", 3), () => GOOD.replace(/fencing:.*/s, ""));
   for (const host of cluster.hosts.slice(0, 2)) host.startDaemon();
   cluster.runUntil(() => cluster.hosts.some(({ world }) => world.active().size > 0), 30_000);
   const text = EDITED.replace(/fencing:.*/s, "");
   expect(
     asked(cluster, { method: "config-apply", text, author: "ann", revertOnFailure: true }),
-  ).toMatchObject({ code: "UNSUPPORTED", message: expect.stringContaining("node3") });
+  ).toMatchObject({ ok: true, result: { watch: expect.anything() } });
 });
