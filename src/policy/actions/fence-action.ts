@@ -92,8 +92,7 @@ function deviceDigests(ws: WorkingSet, node: Node): DeviceDigests {
   let secure = "";
   let changed: Resource | undefined;
   for (const device of ws.resources.flatMap((each) => primitivesOf(each))) {
-    if (!device.config.isFenceDevice || device.config.meta.get("provides") !== "unfencing")
-      continue;
+    if (!device.config.isFenceDevice || !device.config.providesUnfencing) continue;
     const digests = ws.services.fenceDigests(device, node);
     const name = `${device.id}:${device.config.agent?.type ?? ""}`;
     const remembered = (which: string, digest: string): boolean =>

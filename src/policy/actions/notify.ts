@@ -196,7 +196,7 @@ function fillEnvironment(ws: WorkingSet, clone: Resource, data: NotifyData): voi
     .map((node) => node.name);
   data.environment["notify_available_uname"] = available.sort().join(" ") || " ";
   data.environment["notify_all_uname"] = ws.nodes.map((node) => node.name).join(" ");
-  if (clone.config.meta.get("container-attribute-target") !== "host") return;
+  if (clone.config.attributeTarget !== "host") return;
   const hosts = ws.nodes.map((node) => node.connection?.container?.found.runningOn[0] ?? node);
   data.environment["notify_all_hosts"] = hosts.map((host) => host.name).join(" ");
 }

@@ -53,7 +53,7 @@ export class AgentCalls {
       if (call.ownParams !== undefined) planned.ownParams = call.ownParams;
       planned.digest = call.digest;
     }
-    const address = resource.config.meta.get("external-ip");
+    const address = resource.config.externalIp;
     if (address !== undefined) planned.params = { ...planned.params, pcmk_external_ip: address };
     const guest = guestMeta(action, resource.config);
     planned.meta = action.meta || guest ? { ...meta, ...action.meta, ...guest } : meta;
@@ -86,7 +86,7 @@ type Values = Record<string, string>;
 export function instanceMeta(resource: Resource): Readonly<Values> {
   const values: Values = {};
   if (resource.instance !== undefined) values["clone"] = String(resource.instance);
-  const remoteNode = resource.config.meta.get("remote-node");
+  const remoteNode = resource.config.guestName;
   if (remoteNode !== undefined) values["remote_node"] = remoteNode;
   for (let each: Resource | undefined = resource; each !== undefined; each = each.parent) {
     if (each.container !== undefined) values["container"] = each.container.id;
@@ -124,7 +124,7 @@ function guestMeta(action: Action, config: ResourceConfig): Readonly<Values> | u
   if (DOWN.has(task)) host = container.found.runningOn[0];
   else if (UP.has(task)) host = container.assignment.node;
   if (host === undefined) return undefined;
-  const target = config.meta.get("container-attribute-target");
+  const target = config.attributeTarget;
   return {
     physical_host: host.name,
     ...(target === undefined ? {} : { container_attribute_target: target }),

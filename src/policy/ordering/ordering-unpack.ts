@@ -13,6 +13,7 @@ import {
 import type { Action, Resource, ResourceTask } from "../state/entities.ts";
 import { addOrdering } from "../state/ordering.ts";
 import type { WorkingSet } from "../state/working-set.ts";
+import { cloneMinOf } from "../unpack/resource-flags.ts";
 
 /** Expands order constraints into orderings of actions (Pacemaker Explained, "Ordering"). */
 
@@ -85,9 +86,8 @@ function flagsFor(kind: Kind, first: string, symmetry: Symmetry): number {
 /** Returns how many instances must be runnable before the dependent action; 0 means no minimum. */
 function minimumFirst(resource: Resource, constraint: OrderConstraint): number {
   if (resource.variant !== "clone") return 0;
-  const text = resource.config.meta.get("clone-min");
-  if (text !== undefined) return Math.max(0, Number.parseInt(text, 10) || 0);
-  return constraint.requireAll !== undefined && !isTrue(constraint.requireAll) ? 1 : 0;
+  const needsOne = constraint.requireAll !== undefined && !isTrue(constraint.requireAll);
+  return cloneMinOf(resource.config, needsOne ? 1 : 0);
 }
 
 /** Orders `nexts` after a pseudo-action that is runnable once enough of `firsts` are. */

@@ -20,9 +20,7 @@ function isContent(resource: Resource): boolean {
 function attributeNode(node: Node, resource: Resource): Node | undefined {
   if (node.kind !== "guest") return node;
   const inBundle = node.connection !== undefined && isBundled(node.connection);
-  const host =
-    (inBundle && isContent(resource)) ||
-    resource.config.meta.get("container-attribute-target") === "host";
+  const host = (inBundle && isContent(resource)) || resource.config.attributeTarget === "host";
   return host ? node.connection?.container?.assignment.node : node;
 }
 

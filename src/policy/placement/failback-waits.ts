@@ -17,7 +17,7 @@ import type { WorkingSet } from "../state/working-set.ts";
 /** Where the stickiness of a resource comes from. */
 export function stickinessSource({ config }: Resource): ScoreSource {
   const isPlain = config.failbackMs === undefined;
-  return isPlain ? "stickiness" : `failback: ${config.meta.get("failback")}`;
+  return isPlain ? "stickiness" : `failback: ${config.failbackText}`;
 }
 
 /**

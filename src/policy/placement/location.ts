@@ -1,5 +1,4 @@
 import { compilePattern } from "../../core/posix-pattern.ts";
-import { isTrue } from "../../core/written-boolean.ts";
 import { isActiveCode } from "../../model/agents/exit-code.ts";
 import type { LocationConstraint } from "../../model/definition/policy-definition.ts";
 import type { Rule } from "../../model/definition/rule.ts";
@@ -14,7 +13,7 @@ import {
   namedMembers,
 } from "../state/constraint-lookup.ts";
 import type { Assignment, Node, Resource } from "../state/entities.ts";
-import { isColocatedGroup, primitivesOf, roleOf, topOf } from "../state/resource-state.ts";
+import { primitivesOf, roleOf, topOf } from "../state/resource-state.ts";
 import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
 import { failedBan } from "../state/score-table.ts";
 import { DISCOVERY, type Discovery, type LocationUse } from "../state/working-parts.ts";
@@ -283,7 +282,7 @@ function applyTree(
     return;
   }
   // In a colocated group, only the first member receives the scores.
-  const once = isColocatedGroup(resource.config);
+  const once = resource.config.isColocatedGroup;
   resource.children.forEach((member, i) => {
     applyTree(ws, member, use, withScores && (!once || i === 0));
   });
@@ -296,8 +295,7 @@ export function applyHealth(ws: WorkingSet): void {
   for (const node of ws.nodes) {
     if (node.healthScore === 0) continue;
     for (const resource of ws.resources) {
-      if (node.healthScore < 0 && isTrue(resource.config.meta.get("allow-unhealthy-nodes")))
-        continue;
+      if (node.healthScore < 0 && resource.config.allowUnhealthyNodes) continue;
       addUse(ws, {
         id: `node health (${strategy})`,
         resource,

@@ -5,7 +5,7 @@ import type { Action, Node, Resource } from "../state/entities.ts";
 import { addLocation, compareCapacity, isAllowed, sortedNodes } from "../state/nodes.ts";
 import { addOrdering } from "../state/ordering.ts";
 import type { ResourceConfig } from "../state/resource-config.ts";
-import { isClone, isColocatedGroup } from "../state/resource-state.ts";
+import { isClone } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { colocationAffects } from "./colocation.ts";
 import { thisWithColocations, withThisColocations } from "./colocation-lists.ts";
@@ -43,7 +43,7 @@ function fits(node: Node, amounts: Amounts): boolean {
 function colocatedResources(resource: Resource, asker: Resource, found: Set<Resource>): void {
   if (found.has(resource)) return;
   if (resource.variant === "group") {
-    const together = isColocatedGroup(resource.config) || isClone(resource.parent);
+    const together = resource.config.isColocatedGroup || isClone(resource.parent);
     const members = together ? resource.children : resource.children.slice(0, 1);
     for (const member of members) colocatedResources(member, asker, found);
   }
@@ -84,7 +84,7 @@ function addUnassigned(resource: Resource, all: ReadonlySet<Resource>, sum: Amou
 }
 
 function addGroup(group: Resource, all: ReadonlySet<Resource>, sum: Amounts): void {
-  const together = isColocatedGroup(group.config) || isClone(group.parent);
+  const together = group.config.isColocatedGroup || isClone(group.parent);
   const members = together ? group.children : group.children.slice(0, 1);
   for (const member of members) {
     if (member.assignment.provisional && !all.has(member)) addUnassigned(member, all, sum);

@@ -11,6 +11,7 @@ export class ResourceConfig {
   /** The definition with its template merged in. */
   definition: ResourceDefinition | undefined;
   agent: AgentName | undefined;
+  /** For `unpack`, and for passing on as a whole. Other stages read the parsed settings. */
   meta: ReadonlyMap<string, string> = new Map();
   /** The parameters evaluated without a node. Rules may give other values on a specific node. */
   params: ReadonlyMap<string, string> = new Map();
@@ -20,6 +21,8 @@ export class ResourceConfig {
   stickiness = 0;
   /** `failback`, if set: how long a better node must have been usable. */
   failbackMs: Millis | undefined;
+  /** `failback` as written, for explanations. */
+  failbackText: string | undefined;
   /** 0 disables the threshold. */
   migrationThreshold = 1_000_000;
   /** 0 if failures do not expire. */
@@ -43,6 +46,17 @@ export class ResourceConfig {
   targetRole: RoleRank | undefined;
   /** The meta attribute `container`: the id of the resource that hosts this one. */
   containerId: string | undefined;
+  /** With `host`, a resource in a guest node uses the node attributes of the guest's host. */
+  attributeTarget: string | undefined;
+  /** The guest node that the resource provides. */
+  guestName: string | undefined;
+  /** The address of the bundle replica that contains the resource. */
+  externalIp: string | undefined;
+  providesUnfencing = false;
+  allowUnhealthyNodes = false;
+  /** A group's members share a node unless it says `collocated: false` (deprecated). */
+  isColocatedGroup = true;
+  isOrderedGroup = true;
 }
 
 /** Clone settings. `isUnique` and `isPromotable` are also set on the resources inside a clone. */

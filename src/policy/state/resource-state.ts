@@ -1,4 +1,3 @@
-import { isTrue } from "../../core/written-boolean.ts";
 import type { FoundState, Node, Resource } from "./entities.ts";
 import type { ResourceConfig } from "./resource-config.ts";
 import { ROLE, type RoleRank } from "./roles.ts";
@@ -165,17 +164,6 @@ export function anyBlocked(resource: Resource): boolean {
 
 export function didFail(resource: Resource): boolean {
   return resource.found.failed || resource.children.some(didFail);
-}
-
-/** A group's members share a node unless it says `collocated: false` (deprecated). */
-export function isColocatedGroup(config: ResourceConfig): boolean {
-  const text = config.meta.get("collocated");
-  return text === undefined || isTrue(text);
-}
-
-export function isOrderedGroup(config: ResourceConfig): boolean {
-  const text = config.meta.get("ordered");
-  return text === undefined || isTrue(text);
 }
 
 /** Whether the resource counts as active only because a probe failed. */

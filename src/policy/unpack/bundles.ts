@@ -63,6 +63,8 @@ function shareMeta(bundle: Resource, clone: Resource): void {
     if (target === undefined) continue;
     (bundle.config.meta as Map<string, string>).set(name, target);
     (clone.config.meta as Map<string, string>).set(name, target);
+    bundle.config.attributeTarget = target;
+    clone.config.attributeTarget = target;
   }
 }
 
@@ -87,6 +89,7 @@ function unpackReplica(
   if (child !== undefined) {
     if (plan.addresses[offset] !== undefined) {
       (child.config.meta as Map<string, string>).set("external-ip", plan.addresses[offset]!);
+      child.config.externalIp = plan.addresses[offset];
     }
     child.assignment.exclusiveDiscovery = true;
     // The container consumes the host's capacity, so it takes over the utilization.

@@ -7,6 +7,7 @@ import type { MultipleActive, ResourceConfig } from "../state/resource-config.ts
 import { isCollective, outermost, topOf } from "../state/resource-state.ts";
 import { parseRole, ROLE, type RoleRank } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
+import { countOr } from "./counts.ts";
 import { isRemoteAgent } from "./remote-nodes.ts";
 
 /** Parses the meta attributes that all variants share. */
@@ -17,12 +18,19 @@ export function applyMeta(ws: WorkingSet, resource: Resource): void {
   config.stickiness = scoreMeta(ws, resource, "resource-stickiness", 0);
   applyFailback(ws, resource);
   config.migrationThreshold = migrationThreshold(ws, resource);
-  config.critical = meta.get("critical") === undefined || isTrue(meta.get("critical"));
+  config.critical = isTrue(meta.get("critical") ?? "true");
   config.notify = isTrue(meta.get("notify"));
   config.multipleActive = multipleActive(ws, resource);
   config.failureTimeoutMs = parseInterval(meta.get("failure-timeout")) ?? 0;
   config.containerId = meta.get("container");
   config.restartType = meta.get("restart-type")?.toLowerCase() === "restart" ? "restart" : "ignore";
+  config.attributeTarget = meta.get("container-attribute-target");
+  config.guestName = meta.get("remote-node");
+  config.externalIp = meta.get("external-ip");
+  config.providesUnfencing = meta.get("provides") === "unfencing";
+  config.allowUnhealthyNodes = isTrue(meta.get("allow-unhealthy-nodes"));
+  config.isColocatedGroup = isTrue(meta.get("collocated") ?? "true");
+  if (resource.variant === "group") config.isOrderedGroup = isTrue(meta.get("ordered") ?? "true");
   applyManaged(ws, resource);
   applyUniqueness(resource);
   applyRemote(config);
@@ -31,6 +39,11 @@ export function applyMeta(ws: WorkingSet, resource: Resource): void {
   applyRequires(ws, resource, meta.get("requires"));
   config.targetRole = targetRole(ws, resource);
   resource.assignment.nextRole = config.targetRole ?? ROLE.unknown;
+}
+
+/** `clone-min`, whose default depends on the order constraint. */
+export function cloneMinOf({ meta }: ResourceConfig, fallback: number): number {
+  return countOr(meta.get("clone-min"), fallback);
 }
 
 function scoreMeta(ws: WorkingSet, resource: Resource, name: string, fallback: number): number {
@@ -158,7 +171,8 @@ function applyFailback(ws: WorkingSet, resource: Resource): void {
   const top = outermost(resource);
   // Clone instances have no preferred node of their own to return to.
   if (isCollective(top)) return;
-  config.failbackMs = failbackDelay(config.meta.get("failback") ?? "");
+  config.failbackText = config.meta.get("failback");
+  config.failbackMs = failbackDelay(config.failbackText ?? "");
   if (config.failbackMs === undefined) return;
   const stays = config.failbackMs === Number.POSITIVE_INFINITY || ws.waiting.has(top.id);
   config.stickiness = stays ? NO_FAILBACK_STICKINESS : 0;

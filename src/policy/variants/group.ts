@@ -4,7 +4,7 @@ import { ORDER } from "../state/action-flags.ts";
 import { pseudoAction } from "../state/action-index.ts";
 import type { Colocation, Node, Resource } from "../state/entities.ts";
 import { addOrdering } from "../state/ordering.ts";
-import { isColocatedGroup, isOrderedGroup, topOf } from "../state/resource-state.ts";
+import { topOf } from "../state/resource-state.ts";
 import type { NestedWork } from "../state/work.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { addInternalConstraints, applyColocation, assign, createActions } from "./variant.ts";
@@ -34,7 +34,7 @@ export function* assignGroup(
   group.assignment.nextRole = first.assignment.nextRole;
   group.assignment.assigning = false;
   group.assignment.provisional = false;
-  return isColocatedGroup(group.config) ? node : undefined;
+  return group.config.isColocatedGroup ? node : undefined;
 }
 
 export function createGroupActions(ws: WorkingSet, group: Resource): void {
@@ -91,8 +91,8 @@ export function constrainGroup(ws: WorkingSet, group: Resource): void {
   addOrdering(ws, group.task("stop"), group.task("stopped"), ORDER.unrunnableFirstBlocks);
   addOrdering(ws, group.task("stopped"), group.task("start"), ORDER.ordered);
   addOrdering(ws, group.task("start"), group.task("running"), ORDER.unrunnableFirstBlocks);
-  const ordered = isOrderedGroup(group.config);
-  const colocated = isColocatedGroup(group.config);
+  const ordered = group.config.isOrderedGroup;
+  const colocated = group.config.isColocatedGroup;
   const promotable = topOf(group).cloneConfig.isPromotable;
   let previous: Resource | undefined;
   let lastActive: Resource | undefined;
@@ -128,7 +128,7 @@ export function colocateGroupWith(
   colocation: Colocation,
 ): number {
   let members: readonly Resource[] = group.children;
-  if (isColocatedGroup(group.config)) {
+  if (group.config.isColocatedGroup) {
     members = group.children.slice(0, 1);
   } else if (colocation.score >= INFINITY_SCORE) {
     notColocated(ws, group, colocation);
@@ -157,7 +157,7 @@ export function colocateWithGroup(
   if (group.assignment.provisional) return 0;
   const mandatory = colocation.score >= INFINITY_SCORE;
   let members: readonly Resource[] = group.children;
-  if (isColocatedGroup(group.config)) {
+  if (group.config.isColocatedGroup) {
     members = mandatory ? group.children.slice(-1) : group.children.slice(0, 1);
   } else if (mandatory) {
     notColocated(ws, group, colocation);

@@ -48,7 +48,7 @@ function scoreApplies(resource: Resource, node: Node): boolean {
 
 /** Reads a promotion score attribute. For a resource in a container, the host's value may apply. */
 function attributeOf(resource: Resource, node: Node, name: string): string | undefined {
-  if (node.kind === "guest" && resource.config.meta.get("container-attribute-target") === "host") {
+  if (node.kind === "guest" && resource.config.attributeTarget === "host") {
     const container = node.connection?.container;
     const host = resource.assignment.provisional
       ? container?.found.runningOn[0]
