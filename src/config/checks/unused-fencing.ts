@@ -1,8 +1,10 @@
 /* Warnings about fencing that is configured and has no effect. */
+
 import type { FencingDevice, FencingSettings } from "../../model/definition/definition.ts";
 import { canFence } from "../../model/definition/device-targets.ts";
 import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
+import { writtenTexts } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { Span } from "../yaml/source-text.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
@@ -74,24 +76,30 @@ function settingsThatFence(facts: SafetyFacts): Written[] {
     if (each.kind !== "ticket" || each.lossPolicy !== "fence") continue;
     found.push([`loss-policy: fence for ticket ${each.ticket}`, spanOf(each.id)]);
   }
-  const defaults = valuesOf([...facts.resourceDefaults, ...facts.operationDefaults]);
+  const defaults = valuesOf(facts.operationDefaults);
   return [
     ...found,
-    ...optionsThatFence(defaults, "the defaults", undefined),
+    ...optionsThatFence(facts.resourceDefaults, defaults, "the defaults", undefined),
     ...[...facts.resources, ...facts.templates]
       .flatMap(withParts)
-      .flatMap((each) => optionsThatFence(optionsOf(each), each.id, spanOf(each.id))),
+      .flatMap((each) =>
+        optionsThatFence(each.meta, operationOptions(each), each.id, spanOf(each.id)),
+      ),
   ];
 }
 
 function optionsThatFence(
-  all: readonly Values[],
+  meta: readonly AttributeSet[],
+  operations: readonly Values[],
   owner: string,
   span: Span | undefined,
 ): Written[] {
-  const texts = all.flatMap((values) =>
-    ["on-fail", "requires"].map((name) => `${name}: ${values.get(name)?.toLowerCase()}`),
-  );
+  const texts = [
+    ...writtenTexts(meta, "requires").map((text) => `requires: ${text.toLowerCase()}`),
+    ...operations.flatMap((options) =>
+      ["on-fail", "requires"].map((name) => `${name}: ${options.get(name)?.toLowerCase()}`),
+    ),
+  ];
   return ["on-fail: fence", "requires: fencing", "requires: unfencing"]
     .filter((text) => texts.includes(text))
     .map((text) => [`${text} in ${owner}`, span]);
@@ -103,13 +111,9 @@ function withParts(resource: ResourceDefinition): ResourceDefinition[] {
   return [resource, ...(resource.child === undefined ? [] : withParts(resource.child))];
 }
 
-/** The meta attributes of a resource, and the options of its operations. */
-function optionsOf(resource: ResourceDefinition): Values[] {
+function operationOptions(resource: ResourceDefinition): Values[] {
   const operations = resource.kind === "primitive" ? resource.operations : [];
-  return [
-    ...valuesOf(resource.meta),
-    ...operations.flatMap(({ options, meta }) => [options, ...valuesOf(meta)]),
-  ];
+  return operations.flatMap(({ options, meta }) => [options, ...valuesOf(meta)]);
 }
 
 function valuesOf(sets: readonly AttributeSet[]): Values[] {

@@ -1,3 +1,4 @@
+import { isWritten } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { PLACEMENT_SETTINGS } from "../../model/settings/resource-settings.ts";
 import { kindsOf } from "../../model/settings/setting.ts";
@@ -26,7 +27,7 @@ export function withFailback(
     context.report.error("RESOURCE_KIND", entry.keySpan, message, hint);
     return meta;
   }
-  if (meta.some(({ values }) => values.has("resource-stickiness"))) {
+  if (isWritten(meta, "resource-stickiness")) {
     const message = `${fields.label} has failback and resource-stickiness, which both control whether it moves back`;
     context.report.error("AMBIGUOUS", entry.keySpan, message, "remove one of them");
   }

@@ -1,6 +1,7 @@
 import { nodesAt, SITE_ATTRIBUTE, sitesOf } from "../../model/definition/node-sites.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { Constraint, LocationConstraint } from "../../model/definition/policy-definition.ts";
+import { isWritten } from "../../model/definition/resource-options.ts";
 import {
   addScores,
   formatScore,
@@ -121,7 +122,7 @@ function ownersOf(sources: readonly ResourceSource[]): ReadonlyMap<string, Resou
 function checkMember(context: LoadContext, source: ResourceSource, owner: ResourceSource): void {
   const { id, span, prefer = [] } = source;
   const meta = source.kind === "primitive" ? source.primitive.meta : [];
-  const hasFailback = meta.some(({ values }) => values.has("failback"));
+  const hasFailback = isWritten(meta, "failback");
   const given = [...(prefer.length > 0 ? ["prefer"] : []), ...(hasFailback ? ["failback"] : [])];
   if (given.length === 0) return;
   const words = given.join(" and ");

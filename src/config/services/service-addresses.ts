@@ -1,3 +1,4 @@
+import { isWritten } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { listedAddresses } from "../../model/definition/vip-addresses.ts";
 import { formatIp, parseIpWithPrefix } from "../../model/network/ip-literal.ts";
@@ -65,9 +66,7 @@ export function withDefaultStickiness(
   source: ResourceSource,
   defaults: readonly AttributeSet[],
 ): ResourceSource {
-  const hasDefault = defaults.some(
-    ({ values }) => values.has("resource-stickiness") || values.has("failback"),
-  );
+  const hasDefault = isWritten(defaults, "resource-stickiness") || isWritten(defaults, "failback");
   if (hasDefault || source.kind !== "primitive") return source;
   const values = new Map([["resource-stickiness", "1"]]);
   const meta = [...source.primitive.meta, { id: `${source.id}-stays`, score: 0, values }];

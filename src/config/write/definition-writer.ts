@@ -12,6 +12,7 @@ import type {
   ResourceDefinition,
   TopologyLevel,
 } from "../../model/definition/policy-definition.ts";
+import { isWritten } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { writeRule } from "../../model/definition/rule-text.ts";
 import { formatScore } from "../../model/definition/score.ts";
@@ -163,7 +164,7 @@ function plainResource(resource: ResourceDefinition): Plain {
 
 /** Converts the legacy `master` element to the meta attribute `promotable`. */
 function asPromotable(clone: ResourceDefinition & { kind: "clone" }) {
-  if (!clone.legacyMaster || clone.meta.some((set) => set.values.has("promotable"))) return clone;
+  if (!clone.legacyMaster || isWritten(clone.meta, "promotable")) return clone;
   const promotable = {
     id: `${clone.id}-promotable`,
     score: 0,

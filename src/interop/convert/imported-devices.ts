@@ -11,6 +11,7 @@ import {
   type ResourceDefinition,
   type ResourceSet,
 } from "../../model/definition/policy-definition.ts";
+import { writtenTexts } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { flawOf, flawText } from "../../model/definition/stock-fence-agents.ts";
 import { NOWHERE, type PlaceOf } from "./imported-options.ts";
@@ -102,8 +103,7 @@ function readDevice(
   place: string,
 ): FencingDevice | undefined {
   const type = primitive.agent?.type ?? "";
-  const meta = valuesOf(primitive.meta);
-  const refusal = reasonNotToImport(primitive, meta);
+  const refusal = reasonNotToImport(primitive);
   if (refusal !== undefined) {
     remarks.push(`- define the fencing device ${primitive.id}${place} by hand: ${refusal}`);
     return undefined;
@@ -134,7 +134,8 @@ function readDevice(
     else if (!name.startsWith("pcmk_") && OTHER_NAMES[name] === undefined) params.set(name, value);
     else setOption(options, OTHER_NAMES[name] ?? name, value, (why) => leaveOut(name, why));
   }
-  if (meta.get("provides") === "unfencing") options.set("provides", "unfencing");
+  if (writtenTexts(primitive.meta, "provides")[0] === "unfencing")
+    options.set("provides", "unfencing");
   const check = primitive.operations.find(({ name }) => name === "monitor")?.interval ?? "0";
   if ((parseDuration(check) ?? 0) > 0) options.set("check-interval", check);
   return withPlugs({ name: primitive.id, agent, targets, params, options }, nodes, (text) =>
@@ -143,12 +144,10 @@ function readDevice(
 }
 
 /** Returns the reason why a resource cannot become a device, if there is one. */
-function reasonNotToImport(
-  { params, meta: sets }: PrimitiveDefinition,
-  meta: ReadonlyMap<string, string>,
-): string | undefined {
-  if ([...params, ...sets].some(({ rule }) => rule !== undefined)) return "it has rules";
-  if (meta.get("target-role")?.toLowerCase() === "stopped") return "its target-role is Stopped";
+function reasonNotToImport({ params, meta }: PrimitiveDefinition): string | undefined {
+  if ([...params, ...meta].some(({ rule }) => rule !== undefined)) return "it has rules";
+  if (writtenTexts(meta, "target-role")[0]?.toLowerCase() === "stopped")
+    return "its target-role is Stopped";
   return undefined;
 }
 
@@ -173,7 +172,7 @@ function nodeNames(policy: PolicyDefinition): ReadonlySet<string> {
 
 /** Returns the remote or guest nodes that a resource defines. */
 function nodesMadeBy({ id, agent, meta }: PrimitiveDefinition): string[] {
-  const guest = valuesOf(meta).get("remote-node");
+  const guest = writtenTexts(meta, "remote-node")[0];
   const isRemote = agent?.provider === "pacemaker" && agent.type === "remote";
   return [...(isRemote ? [id] : []), ...(guest === undefined ? [] : [guest])];
 }

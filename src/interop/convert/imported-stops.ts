@@ -3,6 +3,7 @@ import type {
   PolicyDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { type OptionName, writtenTexts } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { ImportedOptions, PlaceOf } from "./imported-options.ts";
 
@@ -18,7 +19,7 @@ export function importStops(policy: PolicyDefinition, placeOf: PlaceOf): Importe
   return { policy: withoutStarted(policy), remarks };
 }
 
-const COMMANDS: readonly (readonly [name: string, command: string, was: string])[] = [
+const COMMANDS: readonly (readonly [name: OptionName, command: string, was: string])[] = [
   ["target-role", "stop", "was stopped"],
   ["is-managed", "unmanage", "was unmanaged"],
   ["maintenance", "maintenance", "was in maintenance"],
@@ -29,14 +30,14 @@ function remarksFor(resource: ResourceDefinition, placeOf: PlaceOf): string[] {
   // Stopped fence devices are reported by `importDevices`.
   if (resource.kind === "primitive" && resource.agent?.class === "stonith") return [];
   const own = COMMANDS.flatMap(([name, command, was]) => {
-    const value = meta.map(({ values }) => values.get(name)).find((each) => each !== undefined);
+    const value = writtenTexts(meta, name)[0];
     if (value === undefined || !isSet(name, value)) return [];
     return `- ${id} ${was}${placeOf(id)}, and "${name}: ${value}" preserves that; to set it by hand instead, remove that and run: paceline resource ${command} ${id}`;
   });
   return [...own, ...childrenOf(resource).flatMap((child) => remarksFor(child, placeOf))];
 }
 
-function isSet(name: string, value: string): boolean {
+function isSet(name: OptionName, value: string): boolean {
   if (name === "target-role") return value.toLowerCase() === "stopped";
   return parseBoolean(value) === (name === "maintenance");
 }
@@ -66,9 +67,8 @@ function withoutStarted(policy: PolicyDefinition): PolicyDefinition {
     ...childrenOf(resource).flatMap(all),
   ];
   const sets = [...policy.resources, ...policy.templates].flatMap(all);
-  const hasOtherRole = [...sets, ...policy.resourceDefaults].some(({ values }) => {
-    return (values.get("target-role") ?? "started").toLowerCase() !== "started";
-  });
+  const roles = writtenTexts([...sets, ...policy.resourceDefaults], "target-role");
+  const hasOtherRole = roles.some((role) => role.toLowerCase() !== "started");
   if (hasOtherRole) return policy;
   return { ...policy, resources: policy.resources.map(withoutRole) };
 }

@@ -1,4 +1,5 @@
-import { type AgentName, type PolicyDefinition, primitivesIn } from "./policy-definition.ts";
+import type { AgentName, PolicyDefinition } from "./policy-definition.ts";
+import { resolvedResources } from "./resolved-resources.ts";
 import type { AttributeSet } from "./rule.ts";
 
 /** A primitive with the agent and the parameters of its template. */
@@ -10,16 +11,11 @@ export interface ResolvedPrimitive {
   readonly params: readonly AttributeSet[];
 }
 
-export function resolvedPrimitives({
-  resources,
-  templates,
-}: PolicyDefinition): ResolvedPrimitive[] {
-  return resources.flatMap((top) =>
-    primitivesIn(top).flatMap((resource) => {
-      const template = templates.find(({ id }) => id === resource.template);
-      const agent = resource.agent ?? template?.agent;
-      const params = [...resource.params, ...(template?.params ?? [])];
-      return agent === undefined ? [] : { id: resource.id, top: top.id, agent, params };
-    }),
+export function resolvedPrimitives(policy: PolicyDefinition): ResolvedPrimitive[] {
+  return [...resolvedResources(policy).values()].flatMap(
+    ({ id, top, agent, written, template }) => {
+      const params = [...written.params, ...(template?.params ?? [])];
+      return agent === undefined ? [] : { id, top: top.id, agent, params };
+    },
   );
 }

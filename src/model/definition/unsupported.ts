@@ -1,4 +1,5 @@
 import type { AgentName, PolicyDefinition, ResourceDefinition } from "./policy-definition.ts";
+import { writtenTexts } from "./resource-options.ts";
 
 /** A part of a definition that the planner understands and the daemon cannot run. */
 export interface Unsupported {
@@ -68,7 +69,7 @@ function partsOf(
       const agent = resource.agent ?? templateAgents.get(resource.template ?? "");
       const kind = AGENTS[`${agent?.provider}:${agent?.type}`];
       if (kind !== undefined) return [part(kind, resource.id)];
-      const guest = resource.meta.flatMap(({ values }) => values.get("remote-node") ?? []).at(-1);
+      const guest = writtenTexts(resource.meta, "remote-node").at(-1);
       return guest === undefined ? [] : [part("guest", guest, resource.id)];
     }
   }

@@ -61,7 +61,7 @@ type ValueOfKind<Kind> = Kind extends readonly (infer Choice)[]
       : number;
 
 /** The parsed value of a scalar setting. It can be undefined only if there is no default. */
-export type SettingValue<Declared extends Setting> =
+export type SettingValue<Declared extends Option<unknown>> =
   | ValueOfKind<Declared["kind"]>
   | (Declared extends { readonly default: unknown } ? never : undefined);
 

@@ -4,6 +4,7 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
+import type { OptionName } from "../../model/definition/resource-options.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { addLocation } from "../state/nodes.ts";
@@ -20,7 +21,7 @@ const OUTDATED_META: readonly string[] = [
   "maintenance",
   "target-role",
   "multiple-active",
-];
+] satisfies OptionName[];
 
 /**
  * Adds the removed resources that may still be active as orphans, with the definition that they had. Their stops

@@ -1,9 +1,9 @@
+import { matchesAgent } from "../../model/definition/agent-rules.ts";
 import type { AgentName } from "../../model/definition/policy-definition.ts";
 import type {
   AttributeExpression,
   Expression,
   OperationExpression,
-  ResourceExpression,
   Rule,
 } from "../../model/definition/rule.ts";
 import { compareValues } from "./compare-values.ts";
@@ -48,7 +48,7 @@ function holds(condition: Rule | Expression, input: RuleInput): boolean {
         input.onChange ?? (() => {}),
       );
     case "resource":
-      return resourceHolds(condition, input.agent);
+      return matchesAgent(condition, input.agent);
     case "operation":
       return operationHolds(condition, input.operation);
   }
@@ -107,14 +107,6 @@ function defaultType(
 ): string {
   if (operation === "eq" || operation === "ne") return "string";
   return actual?.includes(".") || reference?.includes(".") ? "number" : "integer";
-}
-
-function resourceHolds(expression: ResourceExpression, agent: AgentName | undefined): boolean {
-  return (
-    (expression.class === undefined || expression.class === agent?.class) &&
-    (expression.provider === undefined || expression.provider === agent?.provider) &&
-    (expression.type === undefined || expression.type === agent?.type)
-  );
 }
 
 function operationHolds(

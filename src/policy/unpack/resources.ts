@@ -5,6 +5,7 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { canBeUnique } from "../../model/definition/resolved-resources.ts";
 import { parseInterval } from "../rules/interval.ts";
 import { mergeSets } from "../rules/merge-sets.ts";
 import { type Assignment, type Node, Resource } from "../state/entities.ts";
@@ -172,11 +173,6 @@ export function paramsFor(
   return params;
 }
 
-/** Only agents of these classes can distinguish instances. */
-function canBeUnique(agentClass: string | undefined): boolean {
-  return agentClass === "ocf" || agentClass === "stonith";
-}
-
 function unpackPrimitive(
   ws: WorkingSet,
   resource: Resource,
@@ -191,7 +187,8 @@ function unpackPrimitive(
   const top = topOf(resource);
   if (top.variant !== "clone") return true;
   const agentClass = definition.agent?.class.toLowerCase();
-  if (resource.cloneConfig.isUnique && !canBeUnique(agentClass)) forceAnonymous(ws, top, resource);
+  if (resource.cloneConfig.isUnique && !canBeUnique(definition.agent))
+    forceAnonymous(ws, top, resource);
   if (!top.cloneConfig.isPromotable || agentClass === "ocf") return true;
   const message = `${resource.id} cannot be promotable: only OCF agents can`;
   ws.notice("error", "not-promotable", message);

@@ -1,8 +1,8 @@
 import { listOf, mapOf, removeItems, setPairs } from "../../../config/edit/plain-edits.ts";
 import { CLONE_META } from "../../../config/values/resource-options.ts";
 import type { PlainMap } from "../../../config/write/flow-text.ts";
-import { isTrue } from "../../../core/written-boolean.ts";
 import type { EditCommand, EditTarget } from "./edit-target.ts";
+import { givenOptions } from "./given-options.ts";
 import { monitorBothRoles } from "./operation-edits.ts";
 import { namesAndPairs, refuse, type Values } from "./pcs-arguments.ts";
 import { deleteResources } from "./resource-removal.ts";
@@ -134,7 +134,7 @@ export function cloneAs(keyword: "clone" | "promotable" | "master"): EditCommand
     setPairs(clone, "meta", meta, CLONE_META);
     movePlacement(entry, clone);
     const inner = withMembers(target.values, child);
-    if (isTrue(meta["promotable"]))
+    if (givenOptions(meta).value("promotable"))
       for (const each of inner) monitorBothRoles(writtenResource(target, each));
     redirectConstraints(target.values, child, id);
   };

@@ -7,6 +7,7 @@ import { didYouMean } from "../../../core/suggestion.ts";
 import { parseHostMap } from "../../../model/definition/host-map.ts";
 import { nodeNamed, withPlugs } from "../../convert/imported-plugs.ts";
 import type { EditCommand, EditTarget } from "./edit-target.ts";
+import { givenOptions } from "./given-options.ts";
 import { removeFromLevels } from "./level-edits.ts";
 import { nodesWith } from "./option-edits.ts";
 import { isPair, refuse, type Values } from "./pcs-arguments.ts";
@@ -59,7 +60,7 @@ function setDevice(target: EditTarget, id: string, words: ResourceWords): void {
   const device = writtenDevice(target.values, id);
   const { pcmk_host_list: list, pcmk_host_map: map, ...params } = words.params as Values;
   const { provides, ...meta } = words.meta;
-  if (/^stopped$/i.test(String(meta["target-role"])))
+  if (givenOptions(meta).value("target-role") === "Stopped")
     refuse("a fence device cannot be disabled", `to remove it: paceline stonith delete ${id}`);
   const ignored = Object.keys({
     ...meta,

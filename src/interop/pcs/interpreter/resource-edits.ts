@@ -4,9 +4,9 @@ import { listOf, mapOf, setPairs } from "../../../config/edit/plain-edits.ts";
 import { engineOf } from "../../../config/resources/database-engines.ts";
 import { CLONE_META } from "../../../config/values/resource-options.ts";
 import type { PlainMap } from "../../../config/write/flow-text.ts";
-import { isTrue } from "../../../core/written-boolean.ts";
 import { checkPlace, type GroupPlace, joinGroup } from "./container-edits.ts";
 import type { EditCommand, EditTarget } from "./edit-target.ts";
+import { givenOptions } from "./given-options.ts";
 import { createOperations, resourceWithOperations, updateOperations } from "./operation-edits.ts";
 import { refuse } from "./pcs-arguments.ts";
 import { type ResourceWords, readResourceWords } from "./resource-words.ts";
@@ -34,7 +34,8 @@ export const createResource: EditCommand = (
   const isMaster = clone?.suffix === "master";
   setSettings(resource, isMaster ? { ...words, meta: {} } : words);
   const isPromoted =
-    isTrue(clone?.meta["promotable"]?.toString()) || isPromotable(target, place.group);
+    (clone !== undefined && givenOptions(clone.meta).value("promotable")) ||
+    isPromotable(target, place.group);
   createOperations(target, resource, operations, isPromoted);
   addResource(target, id, resource);
   const outer = cloneId === undefined ? resource : addResource(target, cloneId, { clone: id });

@@ -1,10 +1,10 @@
 import { listOf, mapOf } from "../../../config/edit/plain-edits.ts";
 import type { Plain, PlainMap } from "../../../config/write/flow-text.ts";
-import { isTrue } from "../../../core/written-boolean.ts";
 import { attribute, withAttribute, type XmlElement } from "../../../core/xml/xml-element.ts";
 import { element, type Fields, givenValues } from "../../cib/cib-builder.ts";
 import { agentFields } from "../../crm/crm-resources.ts";
 import { setMembers } from "../interpreter/constraint-edits.ts";
+import { givenOptions } from "../interpreter/given-options.ts";
 import { monitoredState } from "../interpreter/operation-edits.ts";
 import type { Values } from "../interpreter/pcs-arguments.ts";
 import { membersOf } from "../interpreter/written-resources.ts";
@@ -44,7 +44,7 @@ export function resourceElements(resources: PlainMap, origins: Origins): XmlElem
       ...givenValues("utilization", `${id}-utilization`, offset, pairsIn(entry["utilization"])),
       ...(operations.length === 0 ? [] : [element("operations", offset, {}, operations)]),
       ...membersOf(entry).map((each) =>
-        elementOf(each, isPromotable || isTrue(meta["promotable"])),
+        elementOf(each, isPromotable || givenOptions(meta).value("promotable")),
       ),
     ]);
   };
