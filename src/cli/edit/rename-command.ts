@@ -1,10 +1,10 @@
 import { mapOf } from "../../config/edit/plain-edits.ts";
 import { renameInText } from "../../config/rename/rename-text.ts";
-import { resourceTraits } from "../../config/rename/resource-likeness.ts";
 import { engineOf, PART_SUFFIXES } from "../../config/resources/database-engines.ts";
 import { RESOURCE_ID } from "../../config/resources/resource-entry.ts";
 import { writtenResource } from "../../interop/pcs/interpreter/written-resources.ts";
 import type { Rename } from "../../model/definition/rename.ts";
+import { resourceTraits } from "../../model/definition/resource-traits.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";

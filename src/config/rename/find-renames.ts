@@ -1,6 +1,7 @@
 import type { Definition } from "../../model/definition/definition.ts";
 import { newNames, type Rename } from "../../model/definition/rename.ts";
-import { likeness, type ResourceTraits, resourceTraits } from "./resource-likeness.ts";
+import { likeness } from "../../model/definition/resource-likeness.ts";
+import { type RenameTraits, renameTraits } from "./rename-traits.ts";
 
 /**
  * The evident renames between two definitions. A rename is evident if the old and the new entry match each other
@@ -11,7 +12,7 @@ export function findRenames(
   next: Definition,
   known: readonly Rename[] = [],
 ): Rename[] {
-  const [before, after] = [resourceTraits(old.policy), resourceTraits(next.policy)];
+  const [before, after] = [renameTraits(old.policy), renameTraits(next.policy)];
   const resources = new Pairing(before, after);
   resources.assume(
     [...newNames(known, "resource")].filter(
@@ -31,12 +32,11 @@ export function findRenames(
 
 type Match<Item> = (old: Item, next: Item) => boolean;
 
-function pairPrimitives(pairing: Pairing<ResourceTraits>): void {
-  const arePrimitives: Match<ResourceTraits> = (a, b) =>
+function pairPrimitives(pairing: Pairing<RenameTraits>): void {
+  const arePrimitives: Match<RenameTraits> = (a, b) =>
     a.kind === "primitive" && b.kind === "primitive";
-  const areEqual: Match<ResourceTraits> = (a, b) =>
-    arePrimitives(a, b) && a.identity === b.identity;
-  const areAlike: Match<ResourceTraits> = (a, b) =>
+  const areEqual: Match<RenameTraits> = (a, b) => arePrimitives(a, b) && a.identity === b.identity;
+  const areAlike: Match<RenameTraits> = (a, b) =>
     arePrimitives(a, b) && a.agent === b.agent && likeness(a, b) === "same";
   pairing.keepNames(areEqual);
   // A name that remains passes to another resource only if that matches better than the entry with that name.
@@ -54,8 +54,8 @@ function pairPrimitives(pairing: Pairing<ResourceTraits>): void {
 }
 
 /** Groups and clones are identified by their primitives. */
-function pairParents(pairing: Pairing<ResourceTraits>): void {
-  const shareMember: Match<ResourceTraits> = (a, b) =>
+function pairParents(pairing: Pairing<RenameTraits>): void {
+  const shareMember: Match<RenameTraits> = (a, b) =>
     a.kind !== "primitive" &&
     a.kind === b.kind &&
     a.primitives.some((id) => b.primitives.includes(pairing.found.get(id) ?? ""));

@@ -1,10 +1,10 @@
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Rename } from "../../model/definition/rename.ts";
+import { resourceTraits } from "../../model/definition/resource-traits.ts";
 import { diffDefinitions } from "../diff/diff-definitions.ts";
 import { loadDefinition } from "../load-definition.ts";
 import { findRenames } from "./find-renames.ts";
 import { renameInText } from "./rename-text.ts";
-import { resourceTraits } from "./resource-likeness.ts";
 
 /** Like `diffDefinitions`, but a rename is one line, and other changes appear under the new names. */
 export function diffWithRenames(

@@ -1,8 +1,9 @@
 import { isOverrideOf } from "../../cib/carried-state.ts";
-import { likeness, type ResourceTraits } from "../../config/rename/resource-likeness.ts";
 import type { NameChange } from "../../model/cluster/carry-over.ts";
 import type { Override } from "../../model/cluster/cib.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import { likeness } from "../../model/definition/resource-likeness.ts";
+import type { ResourceTraits } from "../../model/definition/resource-traits.ts";
 import type { RenameFacts } from "./rename-facts.ts";
 
 const HINT = "if this is a rename, make it a separate change: paceline resource rename OLD NEW";
