@@ -6,13 +6,9 @@ import type { Definition } from "../model/definition/definition.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import { sitesOf, targetedSite } from "../model/definition/node-sites.ts";
+import { resolvedResources } from "../model/definition/resolved-resources.ts";
 import { serverIds } from "../model/definition/service-definition.ts";
-import {
-  type FoundResource,
-  findResource,
-  isPromotable,
-  walkResources,
-} from "./override-target.ts";
+import { type FoundResource, findResource, walkResources } from "./override-target.ts";
 
 /** Author and reason are part of every status report, so they must be short. */
 const TEXT_LENGTH_MAX = 500;
@@ -79,13 +75,15 @@ function checkPlace(
   found: FoundResource,
 ): Diagnostic | undefined {
   const { kind, target, node, role } = override;
-  if (role === "Promoted" && !isPromotable(found.resource)) {
+  const isPromotable =
+    found.parent === undefined && resolvedResources(definition.policy).get(target)?.isPromotable;
+  if (role === "Promoted" && !isPromotable) {
     return invalid(`${target} cannot be promoted, so the role Promoted has no meaning for it`);
   }
   if (kind === "migrate" && found.resource.kind === "clone" && role !== "Promoted") {
     return invalid(
       `${target} is a clone: it runs on several nodes, so it cannot be moved to one`,
-      isPromotable(found.resource)
+      isPromotable
         ? `to move its promoted instance: paceline resource migrate ${target} ${node} --role Promoted`
         : `to clear a node of it: paceline resource ban ${target} NODE`,
     );

@@ -1,4 +1,3 @@
-import { isTrue } from "../core/written-boolean.ts";
 import type {
   PolicyDefinition,
   ResourceDefinition,
@@ -35,11 +34,4 @@ function childrenOf(resource: ResourceDefinition): readonly ResourceDefinition[]
   if (resource.kind === "primitive") return [];
   if (resource.kind === "group") return resource.members;
   return resource.child === undefined ? [] : [resource.child];
-}
-
-/** Whether its instances may be promoted: `role: Promoted` means something. */
-export function isPromotable(resource: ResourceDefinition): boolean {
-  if (resource.kind !== "clone") return false;
-  if (resource.legacyMaster === true) return true;
-  return resource.meta.some((set) => isTrue(set.values.get("promotable")));
 }

@@ -3,8 +3,8 @@ import { sitesOf } from "../model/definition/node-sites.ts";
 import type {
   PolicyDefinition,
   PrimitiveDefinition,
-  ResourceDefinition,
 } from "../model/definition/policy-definition.ts";
+import type { ResourceSections } from "../model/definition/resolved-resources.ts";
 import { serviceAttribute } from "../model/definition/service-definition.ts";
 import { unsupportedParts } from "../model/definition/unsupported.ts";
 import { checkAddressCount } from "./checks/address-count-checks.ts";
@@ -79,8 +79,9 @@ export function readDefinition(
     sections.resources,
     new Map(sections.templates.map((each) => [each.id, each])),
     declaredResources(sections),
+    sections.defaults.resourceDefaults,
   );
-  checkSections(context, sections, resources);
+  checkSections(context, sections, { resources, templates, ...sections.defaults });
   const safety = decideSafety({
     ...sections,
     fencing: sections.fencing.settings,
@@ -189,11 +190,7 @@ function readSections(context: LoadContext, fields: MapFields) {
   return sections;
 }
 
-function checkSections(
-  context: LoadContext,
-  sections: Sections,
-  resources: readonly ResourceDefinition[],
-): void {
+function checkSections(context: LoadContext, sections: Sections, tree: ResourceSections): void {
   const { fields, nodes, messaging } = sections;
   checkNodes(context, nodes, sections.nodesSpan);
   checkTransport(context, nodes, messaging.settings, messaging.groupFamily);
@@ -213,11 +210,11 @@ function checkSections(
     templates: keysOf(fields.value("templates")),
     tags: [...sections.tags.keys()],
     devices: [...keysOf(sections.fencing.devices), ...stonithIds(sections.resources)],
-    promotable: [...promotableIds(resources)],
+    promotable: promotableIds(tree),
     checks: keysOf(fields.value("checks")),
   });
   if (context.report.hasErrors) return;
-  checkPreferences(context, sections);
+  checkPreferences(context, sections, tree);
   checkRequirements(context, sections.resources, sections.checks);
   const attributes = sections.services.services.map(({ name }) => serviceAttribute(name));
   checkAttributes(context, nodes, [
@@ -225,14 +222,12 @@ function checkSections(
     ...attributes.map((attribute) => ({ attribute })),
   ]);
   checkUnusedChecks(context, fields.entry("checks"), sections.checks, sections.constraints);
-  const { resourceDefaults } = sections.defaults;
-  const { constraints } = sections;
-  for (const { first, then } of findRestartingClones(resources, constraints, resourceDefaults)) {
+  for (const { first, then } of findRestartingClones(tree, sections.constraints)) {
     const span = sections.resources.find(({ id }) => id === then)?.span;
     const message = `${then} restarts on every node whenever ${first} starts on another node`;
     context.report.warning("CLONE_RESTARTS", span, message, `${then}: meta: { interleave: true }`);
   }
-  for (const loop of findOrderLoops(resources, sections.constraints)) {
+  for (const loop of findOrderLoops(tree.resources, sections.constraints)) {
     const message = `a loop in the order: ${loop.join(" before ")}`;
     const hint = "none of them can start: remove one of these orders";
     context.report.warning("ORDER_LOOP", fields.entry("constraints")?.keySpan, message, hint);

@@ -1,13 +1,12 @@
 import type { Millis } from "../core/units.ts";
-import { parseBoolean } from "../core/written-boolean.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { configuredGraceMs, type GraceReason } from "../model/definition/grace-period.ts";
 import { harmlessMark, isHostAddress } from "../model/definition/harmless-mark.ts";
-import { plainValue } from "../model/definition/plain-value.ts";
 import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../model/definition/policy-definition.ts";
+import { resolvedResources } from "../model/definition/resolved-resources.ts";
 import { operationLimits } from "./operation-limits.ts";
 import { leavesOf, tiedFamilies } from "./resource-ties.ts";
 
@@ -78,10 +77,9 @@ function isHarmless(
 
 /** An anonymous clone with an instance for every node: none moves or changes role when a node is lost. */
 function runsEverywhere({ policy, nodes }: Definition, resource: ResourceDefinition): boolean {
-  if (resource.kind !== "clone" || resource.legacyMaster === true) return false;
-  const option = (name: string): string | undefined =>
-    plainValue(resource.meta, name) ?? plainValue(policy.resourceDefaults, name);
-  if (parseBoolean(option("promotable")) || parseBoolean(option("globally-unique"))) return false;
+  if (resource.kind !== "clone") return false;
+  const { isPromotable, isUniqueClone, options } = resolvedResources(policy).get(resource.id)!;
+  if (isPromotable || isUniqueClone) return false;
   const workers = nodes.filter(({ role }) => role !== "witness").length;
-  return Number(option("clone-max") ?? workers) >= workers;
+  return options.possible("clone-max").every((max = workers) => max >= workers);
 }

@@ -143,3 +143,10 @@ describe("node remove, with a database", () => {
     expect(applied()).toEqual([]);
   });
 });
+
+test("a new clone that is promotable by default gets a monitor for each role", async () => {
+  serve(`${TEXT}defaults: { resource: { promotable: true } }\n`);
+  expect((await effectOf("resource create x stateful op stop timeout=9 clone")).join()).toContain(
+    "role: Promoted",
+  );
+});

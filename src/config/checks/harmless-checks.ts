@@ -2,7 +2,7 @@ import { harmlessMark } from "../../model/definition/harmless-mark.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { PrimitiveDefinition } from "../../model/definition/policy-definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
-import { promotableIds } from "./resource-checks.ts";
+import { resolvedResources } from "../../model/definition/resolved-resources.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 /** Agents and units whose names show that they store data. Two copies would corrupt it, or diverge. */
@@ -26,9 +26,9 @@ export function harmlessAdvice(
   primitives: readonly PrimitiveDefinition[],
   facts: SafetyFacts,
 ): string {
-  const promotable = promotableIds(facts.resources);
-  const replicated = facts.resources.filter(({ id }) => promotable.has(id)).flatMap(primitivesIn);
-  if (primitives.some((each) => replicated.includes(each) || storesData(each, facts))) return "";
+  const isReplicated = ({ id }: PrimitiveDefinition) =>
+    resolvedResources(facts).get(id)?.isPromotable;
+  if (primitives.some((each) => isReplicated(each) || storesData(each, facts))) return "";
   return "; only if a resource stores no data and may run twice, mark it with meta: { harmless-twice: true }";
 }
 

@@ -1,11 +1,9 @@
-import { plainValue } from "../../model/definition/plain-value.ts";
-import type {
-  CloneDefinition,
-  Constraint,
-  OrderConstraint,
-  ResourceDefinition,
-} from "../../model/definition/policy-definition.ts";
-import type { AttributeSet } from "../../model/definition/rule.ts";
+import type { Constraint, OrderConstraint } from "../../model/definition/policy-definition.ts";
+import {
+  optionsOf,
+  type ResourceSections,
+  resolvedResources,
+} from "../../model/definition/resolved-resources.ts";
 
 /**
  * Two ordered clones, where every instance of `then` restarts when an instance of `first` starts.
@@ -20,20 +18,16 @@ export interface RestartingClones {
  * the other clone, so that a node that joins restarts the service on every other node.
  */
 export function findRestartingClones(
-  resources: readonly ResourceDefinition[],
+  tree: ResourceSections,
   constraints: readonly Constraint[],
-  defaults: readonly AttributeSet[],
 ): RestartingClones[] {
-  const clones = new Map(
-    resources.flatMap((each) => (each.kind === "clone" ? [[each.id, each] as const] : [])),
-  );
-  const isInterleaved = (clone: CloneDefinition) =>
-    (plainValue(clone.meta, "interleave") ?? plainValue(defaults, "interleave")) === "true";
-  return constraints.filter(isWhole).flatMap(({ first = "", then = "" }) => {
-    const clone = clones.get(then);
-    if (clone === undefined || !clones.has(first) || isInterleaved(clone)) return [];
-    return [{ first, then }];
-  });
+  const resources = resolvedResources(tree);
+  const isClone = (id: string): boolean => resources.get(id)?.written.kind === "clone";
+  return constraints
+    .filter(isWhole)
+    .map(({ first = "", then = "" }) => ({ first, then }))
+    .filter(({ first, then }) => isClone(first) && isClone(then))
+    .filter(({ then }) => !optionsOf(tree, then).value("interleave"));
 }
 
 function isWhole(constraint: Constraint): constraint is OrderConstraint {

@@ -1,5 +1,7 @@
-import { plainValue } from "../../model/definition/plain-value.ts";
-import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import {
+  type ResourceSections,
+  resolvedResources,
+} from "../../model/definition/resolved-resources.ts";
 import { isLinkLocal, listedAddresses } from "../../model/definition/vip-addresses.ts";
 import {
   canonicalIp,
@@ -174,15 +176,8 @@ function checkOwner(
 }
 
 /** Returns the ids of promotable clones, bundles, and their members. */
-export function promotableIds(resources: readonly ResourceDefinition[]): Set<string> {
-  const ids = new Set<string>();
-  for (const resource of resources) {
-    if (resource.kind !== "clone" && resource.kind !== "bundle") continue;
-    if (resource.kind === "clone" && plainValue(resource.meta, "promotable") !== "true") continue;
-    ids.add(resource.id);
-    if (resource.child === undefined) continue;
-    ids.add(resource.child.id);
-    if (resource.child.kind === "group") for (const m of resource.child.members) ids.add(m.id);
-  }
-  return ids;
+export function promotableIds(tree: ResourceSections): string[] {
+  return [...resolvedResources(tree).values()]
+    .filter(({ isPromotable, top }) => isPromotable || top.written.kind === "bundle")
+    .map(({ id }) => id);
 }

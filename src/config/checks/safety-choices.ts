@@ -12,11 +12,11 @@ import type {
 } from "../../model/definition/policy-definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
+import { topResources } from "../../model/definition/resolved-resources.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";
 import { harmlessAdvice, harmlessFindings } from "./harmless-checks.ts";
-import { promotableIds } from "./resource-checks.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 import { unusedFencingFindings } from "./unused-fencing.ts";
 import { tieBreakersIn, unusedTieBreakerFindings } from "./unused-tie-breakers.ts";
@@ -84,7 +84,7 @@ export function decideSafety(facts: SafetyFacts): SafetyDecision {
     ...unusedFencingFindings(facts, fencingEnabled),
     ...unusedTieBreakerFindings(facts, choices),
     ...fencingLoopFindings(facts),
-    ...harmlessFindings(exclusivePrimitives(facts.resources), facts),
+    ...harmlessFindings(exclusivePrimitives(facts), facts),
   ];
   if (!propertyOf(facts, "observe-only")) return { choices, quorum, findings };
   const { fencesAfterBoot, ...rest } = choices;
@@ -276,7 +276,7 @@ function fencingFindings(
   if (isReported || choices.noQuorumPolicy === "ignore" || workers(facts).length < 2) return [];
   // Each of the two nodes stops without the other, so nothing starts twice.
   if (isSplitOpen(facts, false)) return [];
-  const exclusive = exclusivePrimitives(facts.resources);
+  const exclusive = exclusivePrimitives(facts);
   const holding = exclusive.filter((each) => !isHarmlessTwice(each, facts));
   if (holding.length === 0) return [];
   if (choices.fencingEnabledIsDefault) {
@@ -363,10 +363,12 @@ function hasStonithResource(resources: readonly ResourceDefinition[]): boolean {
  * Returns the primitives that need exclusive access: those outside clones and bundles, and those in
  * promotable clones.
  */
-function exclusivePrimitives(resources: readonly ResourceDefinition[]): PrimitiveDefinition[] {
-  const promotable = promotableIds(resources);
-  const single = resources.filter(({ id, kind }) => {
-    return kind === "primitive" || kind === "group" || (kind === "clone" && promotable.has(id));
-  });
-  return single.flatMap(primitivesIn).filter((each) => each.agent?.class !== "stonith");
+function exclusivePrimitives(facts: SafetyFacts): PrimitiveDefinition[] {
+  return topResources(facts)
+    .filter(
+      ({ written: { kind }, isPromotable }) =>
+        isPromotable || kind === "primitive" || kind === "group",
+    )
+    .flatMap(({ written }) => primitivesIn(written))
+    .filter((each) => each.agent?.class !== "stonith");
 }

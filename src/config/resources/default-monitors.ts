@@ -5,6 +5,9 @@ import type {
   PrimitiveDefinition,
 } from "../../model/definition/policy-definition.ts";
 
+/** The values of a boolean option under all outcomes of its rules. */
+export type PossibleFlags = readonly (boolean | undefined)[];
+
 /** The monitor interval of a resource without `operations`. */
 export const DEFAULT_MONITOR_INTERVAL = "10s";
 /** Recurring operations are identified by name and interval, so a second role needs another interval. */
@@ -12,23 +15,27 @@ export const DEFAULT_UNPROMOTED_INTERVAL = "11s";
 
 /**
  * Adds a default monitor, so that failures are detected. Pacemaker adds none; `operations: []`
- * selects that behaviour.
+ * selects that behaviour. `promotable` has the possible values of that option for its clone.
  */
 export function withDefaultMonitors(
   primitive: PrimitiveDefinition,
   agent: AgentName | undefined,
-  promotable: boolean,
+  promotable: PossibleFlags,
 ): PrimitiveDefinition {
   if (agent === undefined || agent.class === "stonith") return primitive;
   // A remote connection has its own monitoring.
   if (agent.provider === "pacemaker" && agent.type === "remote") return primitive;
-  const operations = promotable
-    ? [
-        monitor(primitive.id, DEFAULT_MONITOR_INTERVAL, "Promoted"),
-        monitor(primitive.id, DEFAULT_UNPROMOTED_INTERVAL, "Unpromoted"),
-      ]
-    : [monitor(primitive.id, DEFAULT_MONITOR_INTERVAL)];
-  return { ...primitive, operations };
+  return { ...primitive, operations: monitorsFor(primitive.id, promotable) };
+}
+
+function monitorsFor(id: string, promotable: PossibleFlags): OperationDefinition[] {
+  if (!promotable.includes(true)) return [monitor(id, DEFAULT_MONITOR_INTERVAL)];
+  // A monitor without a role also runs while a rule makes the clone an ordinary one.
+  const otherRole = promotable.every((value) => value) ? "Unpromoted" : undefined;
+  return [
+    monitor(id, DEFAULT_MONITOR_INTERVAL, "Promoted"),
+    monitor(id, DEFAULT_UNPROMOTED_INTERVAL, otherRole),
+  ];
 }
 
 /** Providers limit the rate of calls. The monitor of the Stopped role tests the access of the other nodes. */

@@ -1,6 +1,9 @@
 import { nodesAt, SITE_ATTRIBUTE, sitesOf } from "../../model/definition/node-sites.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
 import type { Constraint, LocationConstraint } from "../../model/definition/policy-definition.ts";
+import {
+  type ResourceSections,
+  resolvedResources,
+} from "../../model/definition/resolved-resources.ts";
 import { isWritten } from "../../model/definition/resource-options.ts";
 import {
   addScores,
@@ -88,20 +91,27 @@ interface Surroundings {
 }
 
 /** Reports `prefer` and `failback` settings that are ineffective or misleading. */
-export function checkPreferences(context: LoadContext, around: Surroundings): void {
+export function checkPreferences(
+  context: LoadContext,
+  around: Surroundings,
+  tree: ResourceSections,
+): void {
   const owners = ownersOf(around.resources);
   for (const source of around.resources) {
     const { id, prefer = [] } = source;
     const owner = owners.get(id);
     const [first] = prefer;
+    const resolved = resolvedResources(tree).get(id);
     if (owner !== undefined) checkMember(context, source, owner);
     else if (first === undefined) continue;
-    else if (source.kind === "clone" && plainValue(source.clone.meta, "promotable") === "true") {
+    else if (resolved?.isPromotable) {
       const message = `resource ${id}: prefer does not say where a promotable clone is promoted`;
       const isNode = around.nodes.some(({ name }) => name === first.text);
       const where = isNode ? `node: ${first.text}` : `rule: "${SITE_ATTRIBUTE} eq ${first.text}"`;
       const hint = `constraints: { location: [{ resource: "${id}:Promoted", ${where}, score: 100 }] }`;
-      context.report.error("RESOURCE_KIND", first.span, message, hint);
+      // Stored definitions may have `prefer` on a clone that is promotable by default or by a rule.
+      const severity = resolved.ownOptions().value("promotable") ? "error" : "warning";
+      context.report[severity]("RESOURCE_KIND", first.span, message, hint);
     } else {
       checkWitnesses(context, source, around.nodes);
       checkOrder(context, source, around);

@@ -1,5 +1,4 @@
 import { didYouMean } from "../../core/suggestion.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
 import type {
   CloneDefinition,
   GroupDefinition,
@@ -7,10 +6,16 @@ import type {
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
 import { isProviderAddress } from "../../model/definition/provider-address.ts";
+import { ResourceOptions } from "../../model/definition/resource-options.ts";
+import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { LoadContext } from "../values/load-context.ts";
 import { listHint } from "../values/value-hints.ts";
 import type { Word } from "../values/value-readers.ts";
-import { withDefaultMonitors, withProviderMonitors } from "./default-monitors.ts";
+import {
+  type PossibleFlags,
+  withDefaultMonitors,
+  withProviderMonitors,
+} from "./default-monitors.ts";
 import type { PrimitiveSource, ResourceSource } from "./resource-source.ts";
 
 /**
@@ -22,8 +27,9 @@ export function buildResourceTree(
   sources: readonly ResourceSource[],
   templates: ReadonlyMap<string, ResourceSource>,
   declared: readonly string[],
+  defaults: readonly AttributeSet[],
 ): ResourceDefinition[] {
-  return new TreeAssembly(context, sources, templates, declared).build();
+  return new TreeAssembly(context, sources, templates, declared, defaults).build();
 }
 
 class TreeAssembly {
@@ -31,6 +37,7 @@ class TreeAssembly {
   readonly #sources: ReadonlyMap<string, ResourceSource>;
   readonly #templates: ReadonlyMap<string, ResourceSource>;
   readonly #declared: ReadonlySet<string>;
+  readonly #defaults: readonly AttributeSet[];
   /** Maps each member to its group, clone or bundle. */
   readonly #owners = new Map<string, ResourceSource>();
 
@@ -39,11 +46,13 @@ class TreeAssembly {
     sources: readonly ResourceSource[],
     templates: ReadonlyMap<string, ResourceSource>,
     declared: readonly string[],
+    defaults: readonly AttributeSet[],
   ) {
     this.#context = context;
     this.#sources = new Map(sources.map((source) => [source.id, source]));
     this.#templates = templates;
     this.#declared = new Set(declared);
+    this.#defaults = defaults;
   }
 
   build(): ResourceDefinition[] {
@@ -101,14 +110,14 @@ class TreeAssembly {
   #assemble(source: ResourceSource): ResourceDefinition | undefined {
     switch (source.kind) {
       case "primitive":
-        return this.#primitive(source, false);
+        return this.#primitive(source);
       case "group":
-        return this.#group(source, false);
+        return this.#group(source);
       case "clone":
         return this.#clone(source);
       case "bundle": {
         const child = source.child && this.#part(source, source.child);
-        const inner = child?.kind === "primitive" ? this.#primitive(child, false) : undefined;
+        const inner = child?.kind === "primitive" ? this.#primitive(child) : undefined;
         return { ...source.bundle, ...(inner === undefined ? {} : { child: inner }) };
       }
     }
@@ -121,7 +130,8 @@ class TreeAssembly {
 
   #clone(source: ResourceSource & { kind: "clone" }): CloneDefinition | undefined {
     const child = this.#part(source, source.child);
-    const promotable = plainValue(source.clone.meta, "promotable") === "true";
+    const options = new ResourceOptions(source.clone.meta, { defaults: this.#defaults });
+    const promotable = options.possible("promotable");
     if (child?.kind === "primitive") {
       return { ...source.clone, child: this.#primitive(child, promotable) };
     }
@@ -129,7 +139,10 @@ class TreeAssembly {
     return undefined;
   }
 
-  #group(source: ResourceSource & { kind: "group" }, promotable: boolean): GroupDefinition {
+  #group(
+    source: ResourceSource & { kind: "group" },
+    promotable: PossibleFlags = [],
+  ): GroupDefinition {
     const members = source.members.flatMap((word) => {
       const part = this.#part(source, word);
       return part?.kind === "primitive" ? this.#primitive(part, promotable) : [];
@@ -137,7 +150,7 @@ class TreeAssembly {
     return { ...source.group, members: [...new Set(members)] };
   }
 
-  #primitive(source: PrimitiveSource, promotable: boolean): PrimitiveDefinition {
+  #primitive(source: PrimitiveSource, promotable: PossibleFlags = []): PrimitiveDefinition {
     const template = this.#templates.get(source.primitive.template ?? "");
     const fromTemplate = template?.kind === "primitive" ? template : undefined;
     const agent = source.primitive.agent ?? fromTemplate?.primitive.agent;

@@ -1,10 +1,10 @@
 import type { WallTime } from "../../core/units.ts";
-import { isTrue } from "../../core/written-boolean.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import {
   type PrimitiveDefinition,
   primitivesIn,
 } from "../../model/definition/policy-definition.ts";
+import { resolvedResources } from "../../model/definition/resolved-resources.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
 import { holdsOn } from "../../model/reports/hold-catalogue.ts";
 import type { BlockedReason, Placement, Plan, Role } from "../../model/reports/plan.ts";
@@ -127,9 +127,8 @@ function row(
   const role = placement?.current.role ?? (hereOnly ? "Started" : "Stopped");
   const nodes = placement?.current.nodes ?? (hereOnly ? [source.self] : []);
   const recordedAs = namesOn(id, base, nodes, among);
-  const isAnonymous =
-    clone !== undefined &&
-    !isTrue(metaValue(source.definition.policy, clone.id, "globally-unique"));
+  const resolved = clone && resolvedResources(source.definition.policy).get(clone.id);
+  const isAnonymous = resolved !== undefined && !resolved.isUniqueClone;
   const isMeant = isAnonymous
     ? instanceOn(id, base, nodes, among)
     : ({ resource }: RunningOperation) => resource === id;
@@ -153,8 +152,7 @@ function row(
     orphan: placement?.orphan ?? false,
     group: chain.find((entry) => entry.kind === "group")?.id ?? null,
     clone: clone?.id ?? null,
-    promotable:
-      clone !== undefined && isTrue(metaValue(source.definition.policy, clone.id, "promotable")),
+    promotable: resolved?.isPromotable === true,
     targetRole,
     blocked: placement?.blocked === true ? blockedReport(source.plan, id, base) : null,
     stoppedReason: whyStopped === undefined ? null : (stoppedWords(whyStopped) ?? null),

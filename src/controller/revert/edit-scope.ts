@@ -1,5 +1,4 @@
 import { diffFields } from "../../config/diff/diff-parts.ts";
-import { isTrue } from "../../core/written-boolean.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import {
   type AgentName,
@@ -7,8 +6,9 @@ import {
   type PrimitiveDefinition,
   primitivesIn,
 } from "../../model/definition/policy-definition.ts";
+import { resolvedResources } from "../../model/definition/resolved-resources.ts";
 import { tiedFamilies } from "../../policy/resource-ties.ts";
-import { chainTo, metaValue } from "../state/failure-reports.ts";
+import { chainTo } from "../state/failure-reports.ts";
 
 /** A primitive with the settings that it inherits. */
 export interface ConfiguredPrimitive {
@@ -23,15 +23,13 @@ export interface ConfiguredPrimitive {
 
 export function configuredPrimitives({ policy }: Definition): Map<string, ConfiguredPrimitive> {
   const found = new Map<string, ConfiguredPrimitive>();
-  for (const top of policy.resources) {
-    const isPromotable = top.kind === "clone" && isTrue(metaValue(policy, top.id, "promotable"));
-    for (const primitive of primitivesIn(top)) {
-      const template = policy.templates.find(({ id }) => id === primitive.template);
-      const agent = primitive.agent ?? template?.agent;
-      const parents = chainTo([top], primitive.id).slice(0, -1);
-      const inherited = parents.map(({ kind, meta, params }) => ({ kind, meta, params }));
-      found.set(primitive.id, { primitive, template, agent, top: top.id, isPromotable, inherited });
-    }
+  for (const { id, written, template, agent, top, isPromotable } of resolvedResources(
+    policy,
+  ).values()) {
+    if (written.kind !== "primitive") continue;
+    const parents = chainTo([top.written], id).slice(0, -1);
+    const inherited = parents.map(({ kind, meta, params }) => ({ kind, meta, params }));
+    found.set(id, { primitive: written, template, agent, top: top.id, isPromotable, inherited });
   }
   return found;
 }

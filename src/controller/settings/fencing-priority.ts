@@ -1,12 +1,11 @@
-import { isPromotable } from "../../cib/override-target.ts";
 import type { Millis } from "../../core/units.ts";
 import type { View } from "../../membership/view.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Share } from "../../model/cluster/peer.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import { primitivesIn, type ResourceDefinition } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
+import { type ResolvedResource, topResources } from "../../model/definition/resolved-resources.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { withProperty } from "./cluster-properties.ts";
 
@@ -116,30 +115,23 @@ function exclusivePrimitives(
 ): { id: string; role: string; priority: number }[] {
   const known = EXCLUSIVE.get(definition);
   if (known !== undefined) return known;
-  const all = definition.policy.resources.filter(isExclusive).flatMap((resource) =>
-    primitivesIn(resource).map((primitive) => ({
-      id: primitive.id,
-      role: resource.kind === "clone" ? "Promoted" : "Started",
-      priority: metaNumber(primitive, "priority") ?? metaNumber(resource, "priority") ?? 0,
-    })),
-  );
+  const all = topResources(definition.policy)
+    .filter(isExclusive)
+    .flatMap(({ primitives, isPromotable }) =>
+      primitives.map(({ id, options }) => ({
+        id,
+        role: isPromotable ? "Promoted" : "Started",
+        priority: options.value("priority"),
+      })),
+    );
   EXCLUSIVE.set(definition, all);
   return all;
 }
 
 /** Whether at most one node runs it, or has it promoted. */
-function isExclusive(resource: ResourceDefinition): boolean {
-  if (resource.kind !== "clone") return resource.kind !== "bundle";
-  const promotedMax = metaNumber(resource, "promoted-max") ?? metaNumber(resource, "master-max");
-  return isPromotable(resource) && (promotedMax ?? 1) === 1;
-}
-
-function metaNumber(resource: ResourceDefinition, name: string): number | undefined {
-  for (const set of resource.meta) {
-    const value = Number(set.values.get(name));
-    if (set.rule === undefined && Number.isFinite(value)) return value;
-  }
-  return undefined;
+function isExclusive({ written, isPromotable, options }: ResolvedResource): boolean {
+  if (written.kind !== "clone") return written.kind !== "bundle";
+  return isPromotable && options.value("promoted-max") === 1;
 }
 
 /**

@@ -134,7 +134,7 @@ export function cloneAs(keyword: "clone" | "promotable" | "master"): EditCommand
     setPairs(clone, "meta", meta, CLONE_META);
     movePlacement(entry, clone);
     const inner = withMembers(target.values, child);
-    if (givenOptions(meta).value("promotable"))
+    if (givenOptions(meta, target.original).value("promotable"))
       for (const each of inner) monitorBothRoles(writtenResource(target, each));
     redirectConstraints(target.values, child, id);
   };

@@ -1,9 +1,9 @@
-import { promotableIds } from "../../../config/checks/resource-checks.ts";
 import { isSame } from "../../../config/edit/patch-definition.ts";
 import { listOf, mapOf, setPairs } from "../../../config/edit/plain-edits.ts";
 import { engineOf } from "../../../config/resources/database-engines.ts";
 import { CLONE_META } from "../../../config/values/resource-options.ts";
 import type { PlainMap } from "../../../config/write/flow-text.ts";
+import { resolvedResources } from "../../../model/definition/resolved-resources.ts";
 import { checkPlace, type GroupPlace, joinGroup } from "./container-edits.ts";
 import type { EditCommand, EditTarget } from "./edit-target.ts";
 import { givenOptions } from "./given-options.ts";
@@ -34,7 +34,7 @@ export const createResource: EditCommand = (
   const isMaster = clone?.suffix === "master";
   setSettings(resource, isMaster ? { ...words, meta: {} } : words);
   const isPromoted =
-    (clone !== undefined && givenOptions(clone.meta).value("promotable")) ||
+    (clone !== undefined && givenOptions(clone.meta, target.original).value("promotable")) ||
     isPromotable(target, place.group);
   createOperations(target, resource, operations, isPromoted);
   addResource(target, id, resource);
@@ -95,5 +95,8 @@ function setSettings(resource: PlainMap, words: ResourceWords): void {
 }
 
 function isPromotable({ original }: EditTarget, id: string | undefined): boolean {
-  return id !== undefined && promotableIds(original?.policy.resources ?? []).has(id);
+  return (
+    original !== undefined &&
+    resolvedResources(original.policy).get(id ?? "")?.isPromotable === true
+  );
 }
