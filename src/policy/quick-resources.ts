@@ -1,11 +1,8 @@
 import type { Millis } from "../core/units.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { configuredGraceMs, type GraceReason } from "../model/definition/grace-period.ts";
-import { harmlessMark, isHostAddress } from "../model/definition/harmless-mark.ts";
-import type {
-  PrimitiveDefinition,
-  ResourceDefinition,
-} from "../model/definition/policy-definition.ts";
+import { isHostAddress } from "../model/definition/host-address-agents.ts";
+import type { ResourceDefinition } from "../model/definition/policy-definition.ts";
 import { resolvedResources } from "../model/definition/resolved-resources.ts";
 import { operationLimits } from "./operation-limits.ts";
 import { leavesOf, tiedFamilies } from "./resource-ties.ts";
@@ -55,24 +52,17 @@ function ownReasons(
 ): { id: string; why: GraceReason | undefined }[] {
   const { policy, choices } = definition;
   if (top.kind === "bundle") return [{ id: top.id, why: { code: "EXCLUSIVE" } }];
-  return leavesOf(top).map((primitive) => {
-    const { id } = primitive;
+  return leavesOf(top).map(({ id }) => {
     if (choices.fencingEnabled && operationLimits(policy).get(id)?.needsFencing !== false) {
       return { id, why: { code: "REQUIRES_FENCING" } };
     }
-    return { id, why: isHarmless(definition, top, primitive) ? undefined : { code: "EXCLUSIVE" } };
+    return { id, why: isHarmless(definition, id) ? undefined : { code: "EXCLUSIVE" } };
   });
 }
 
-function isHarmless(
-  { policy }: Definition,
-  top: ResourceDefinition,
-  primitive: PrimitiveDefinition,
-): boolean {
-  const template = policy.templates.find(({ id }) => id === primitive.template);
-  const marked = harmlessMark(policy, top, primitive);
-  const agent = primitive.agent ?? template?.agent;
-  return marked ?? isHostAddress(agent);
+function isHarmless({ policy }: Definition, id: string): boolean {
+  const { options, agent } = resolvedResources(policy).get(id)!;
+  return options.value("harmless-twice") ?? isHostAddress(agent);
 }
 
 /** An anonymous clone with an instance for every node: none moves or changes role when a node is lost. */

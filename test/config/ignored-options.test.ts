@@ -19,7 +19,7 @@ function codeOf(files: RegExp): string {
 }
 
 const RUNTIME = codeOf(
-  /^(policy|controller|transition|lrm)\/|^model\/definition\/(fence-loop|grace-period|harmless-mark)|watchdog-checks|safety-choices/,
+  /^(policy|controller|transition|lrm)\/|^model\/definition\/(fence-loop|grace-period)|watchdog-checks|safety-choices/,
 );
 const OPERATIONS = codeOf(
   /^policy\/unpack\/(operation-config|resources)|^config\/resources\/operations-block/,

@@ -1,8 +1,6 @@
-import { harmlessMark } from "../../model/definition/harmless-mark.ts";
 import { plainValue } from "../../model/definition/plain-value.ts";
 import type { PrimitiveDefinition } from "../../model/definition/policy-definition.ts";
-import { primitivesIn } from "../../model/definition/policy-definition.ts";
-import { resolvedResources } from "../../model/definition/resolved-resources.ts";
+import { optionsOf, resolvedResources } from "../../model/definition/resolved-resources.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 /** Agents and units whose names show that they store data. Two copies would corrupt it, or diverge. */
@@ -37,18 +35,13 @@ export function harmlessFindings(
   exclusive: readonly PrimitiveDefinition[],
   facts: SafetyFacts,
 ): SafetyFinding[] {
-  return facts.resources.flatMap((top) =>
-    primitivesIn(top)
-      .filter(
-        (each) =>
-          storesData(each, facts) && exclusive.includes(each) && harmlessMark(facts, top, each),
-      )
-      .map(({ id }) => ({
-        severity: "warning",
-        code: "NOT_HARMLESS_TWICE",
-        span: facts.spanOf(id),
-        message: `${id} stores data, but is marked harmless-twice: without fencing, a short interruption can start it on a second node and destroy the data`,
-        hint: `write meta: { harmless-twice: false } for ${id}, and use fencing`,
-      })),
-  );
+  return exclusive
+    .filter((each) => storesData(each, facts) && optionsOf(facts, each.id).value("harmless-twice"))
+    .map(({ id }) => ({
+      severity: "warning",
+      code: "NOT_HARMLESS_TWICE",
+      span: facts.spanOf(id),
+      message: `${id} stores data, but is marked harmless-twice: without fencing, a short interruption can start it on a second node and destroy the data`,
+      hint: `write meta: { harmless-twice: false } for ${id}, and use fencing`,
+    }));
 }

@@ -5,14 +5,13 @@ import type {
   QuorumSettings,
   SafetyChoices,
 } from "../../model/definition/definition.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
 import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
-import { topResources } from "../../model/definition/resolved-resources.ts";
+import { resolvedResources, topResources } from "../../model/definition/resolved-resources.ts";
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";
@@ -178,11 +177,12 @@ function decideTwoNode(facts: SafetyFacts, fencingEnabled: boolean): QuorumSetti
   return { ...settings, twoNode: true, waitForAll };
 }
 
+/** An inherited mark does not count here: it must neither waive the refusal, nor keep a stored definition from loading. */
 function splitFindings(facts: SafetyFacts): SafetyFinding[] {
   const names = voters(facts).map((node) => node.name);
   const harmed = facts.resources
     .flatMap(primitivesIn)
-    .filter((each) => !isHarmlessTwice(each, facts));
+    .filter((each) => !isHarmlessTwice(each, facts, "own"));
   const first = harmed[0];
   if (first === undefined) {
     return [
@@ -346,13 +346,18 @@ function nameSome(primitives: readonly PrimitiveDefinition[]): string {
   return primitives.length > 3 ? `${names.join(", ")} and others` : names.join(", ");
 }
 
-function isHarmlessTwice(primitive: PrimitiveDefinition, facts: SafetyFacts): boolean {
-  const template = facts.templates.find((each) => each.id === primitive.template);
-  const meta = [...primitive.meta, ...(template?.meta ?? [])];
-  const marked = plainValue(meta, "harmless-twice");
-  if (marked !== undefined) return marked === "true";
-  const agent = primitive.agent ?? template?.agent;
-  return agent?.class === "ocf" && ADDRESS_AGENTS.includes(agent.type);
+function isHarmlessTwice(
+  { id }: PrimitiveDefinition,
+  facts: SafetyFacts,
+  marks: "inherited" | "own" = "inherited",
+): boolean {
+  const resource = resolvedResources(facts).get(id)!;
+  const { agent } = resource;
+  const options = marks === "own" ? resource.ownOptions() : resource.options;
+  return (
+    options.value("harmless-twice") ??
+    (agent?.class === "ocf" && ADDRESS_AGENTS.includes(agent.type))
+  );
 }
 
 function hasStonithResource(resources: readonly ResourceDefinition[]): boolean {

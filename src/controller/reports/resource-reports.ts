@@ -4,7 +4,7 @@ import {
   type PrimitiveDefinition,
   primitivesIn,
 } from "../../model/definition/policy-definition.ts";
-import { resolvedResources } from "../../model/definition/resolved-resources.ts";
+import { optionsOf, resolvedResources } from "../../model/definition/resolved-resources.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
 import { holdsOn } from "../../model/reports/hold-catalogue.ts";
 import type { BlockedReason, Placement, Plan, Role } from "../../model/reports/plan.ts";
@@ -18,7 +18,7 @@ import { type StateOf, unplacedReason } from "../../model/text/obstacles.ts";
 import { stoppedWords } from "../../model/text/status-words.ts";
 import { historyOf } from "../contracts/status-delta.ts";
 import { stopsAllResources } from "../settings/cluster-properties.ts";
-import { chainTo, failcountsOf, metaValue } from "../state/failure-reports.ts";
+import { chainTo, failcountsOf } from "../state/failure-reports.ts";
 import { placementsByPrimitive, spareInstances } from "../state/placed-instances.ts";
 import { withBlocks } from "./block-reports.ts";
 import type { ReportSource } from "./report-source.ts";
@@ -213,11 +213,8 @@ function sinceOf(
 /** The target role from the definition and overrides, if they set one. */
 function targetRoleOf(source: ResourceSource, id: string): Role | null {
   if (stopsAllResources(source.policy, source.plan)) return "Stopped";
-  const value = metaValue(source.policy, id, "target-role")?.toLowerCase();
-  return ROLES.find((role) => role.toLowerCase() === value) ?? null;
+  return optionsOf(source.policy, id).possible("target-role")[0] ?? null;
 }
-
-const ROLES: readonly Role[] = ["Stopped", "Started", "Unpromoted", "Promoted"];
 
 function agentText(source: ResourceSource, primitive: PrimitiveDefinition | undefined): string {
   const template = source.definition.policy.templates.find((t) => t.id === primitive?.template);

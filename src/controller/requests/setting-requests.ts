@@ -6,6 +6,7 @@ import type {
   PolicyDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { optionsOf } from "../../model/definition/resolved-resources.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import type {
   AttributeRequest,
@@ -31,7 +32,8 @@ export function readSetting(
     const template = policy.templates.find(({ id }) => id === each.template);
     return [...(template?.[section] ?? []), ...each[section]];
   };
-  const levels = [...chain.map(setsOf), section === "meta" ? policy.resourceDefaults : []];
+  const levels =
+    section === "meta" ? optionsOf(policy, resource).sets.map((set) => [set]) : chain.map(setsOf);
   return lookUp(
     levels.map((sets) => sets.flatMap((set) => atSite(set, site))),
     name,

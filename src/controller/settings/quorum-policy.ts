@@ -1,8 +1,7 @@
 import type { ArbitrationSettings } from "../../membership/split-arbitration.ts";
 import type { View } from "../../membership/view.ts";
 import type { Definition } from "../../model/definition/definition.ts";
-import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
-import type { AttributeSet } from "../../model/definition/rule.ts";
+import { resolvedResources } from "../../model/definition/resolved-resources.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import { withProperty } from "./cluster-properties.ts";
 
@@ -65,14 +64,7 @@ export function arbitrationSettings(definition: Pick<Definition, "quorum">): Arb
  * since such a resource also keeps running here.
  */
 export function startsUnfenced({ policy }: Definition): boolean {
-  const resources = [...policy.resources, ...policy.templates];
-  const sets = [...policy.resourceDefaults, ...resources.flatMap(metaOf)];
-  return sets.some(({ values }) => values.get("requires")?.toLowerCase() === "quorum");
-}
-
-function metaOf(resource: ResourceDefinition): AttributeSet[] {
-  if (resource.kind === "primitive") return [...resource.meta];
-  const { meta } = resource;
-  if (resource.kind === "group") return [...meta, ...resource.members.flatMap(metaOf)];
-  return [...meta, ...(resource.child === undefined ? [] : metaOf(resource.child))];
+  return [...resolvedResources(policy).values()].some(({ options }) =>
+    options.possible("requires").includes("quorum"),
+  );
 }

@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/units.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { ResourceDefinition } from "../../model/definition/policy-definition.ts";
+import { optionsOf } from "../../model/definition/resolved-resources.ts";
 import { planBundle } from "../../policy/unpack/bundle-parts.ts";
-import { countOr } from "../../policy/unpack/counts.ts";
 
 /** The approximate time of a node's first plan, per number of resource instances. */
 const PLANNING = { ms: 10, instances: 25 };
@@ -31,8 +31,9 @@ function instancesOf(resource: ResourceDefinition, definition: Definition): numb
     case "bundle":
       return PARTS_OF_REPLICA * (planBundle(resource)?.replicas ?? 0);
     case "clone": {
-      const sets = [...resource.meta, ...definition.policy.resourceDefaults];
-      const counts = sets.map(({ values }) => countOr(values.get("clone-max"), 0));
+      const counts = optionsOf(definition.policy, resource.id)
+        .possible("clone-max")
+        .map((max = 0) => max);
       return Math.max(definition.nodes.length, ...counts) * instancesOf(resource.child, definition);
     }
   }

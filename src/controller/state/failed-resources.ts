@@ -1,5 +1,4 @@
 import type { BlockRecord } from "../../cib/block-records.ts";
-import { parseBoolean } from "../../core/written-boolean.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { lastFailureName } from "../../lrm/failcounts.ts";
 import { EXECUTION } from "../../model/agents/exit-code.ts";
@@ -11,9 +10,9 @@ import {
   type PrimitiveDefinition,
   primitivesIn,
 } from "../../model/definition/policy-definition.ts";
+import { optionsOf } from "../../model/definition/resolved-resources.ts";
 import type { Placement, Plan } from "../../model/reports/plan.ts";
 import { foundRunning } from "../../transition/outcome.ts";
-import { metaValue } from "./failure-reports.ts";
 
 /** A failure that a node remembers of one of its resources. */
 export interface RememberedFailure {
@@ -154,8 +153,7 @@ function isTriedAgain(
   primitive: PrimitiveDefinition | undefined,
   failure: RememberedFailure,
 ): boolean {
-  const value = metaValue(policy, primitive?.id ?? failure.resource, "retry-failed");
-  const wanted = parseBoolean(value) ?? true;
+  const wanted = optionsOf(policy, primitive?.id ?? failure.resource).value("retry-failed");
   return wanted && !BY_HAND.has(onFailOf(policy, primitive, failure));
 }
 

@@ -1,13 +1,11 @@
-import { parseDuration } from "../../core/written-duration.ts";
 import { describeResult, EXECUTION } from "../../model/agents/exit-code.ts";
 import type { LocalStatus } from "../../model/agents/operation.ts";
 import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
-import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type {
   PolicyDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
-import type { AttributeSet } from "../../model/definition/rule.ts";
+import { optionsOf } from "../../model/definition/resolved-resources.ts";
 import { parseScore } from "../../model/definition/score.ts";
 import type { FailcountReport, FailureReport } from "../../model/reports/status-report.ts";
 import { foundRunning } from "../../transition/outcome.ts";
@@ -68,7 +66,8 @@ export function failcountsOf(
   resource: string,
   recordedAs: (node: string) => readonly string[] = () => [resource],
 ): FailcountReport[] {
-  const threshold = metaNumber(source.definition.policy, resource, "migration-threshold");
+  const threshold =
+    optionsOf(source.definition.policy, resource).possible("migration-threshold")[0] ?? null;
   const timeout = failureTimeoutMs(source.definition.policy, resource);
   const reports: FailcountReport[] = [];
   for (const node of source.collected?.memberNames() ?? []) {
@@ -97,33 +96,7 @@ export function failcountsOf(
 
 /** `failure-timeout` in force for a resource; 0 if failures never expire. */
 function failureTimeoutMs(policy: PolicyDefinition, resource: string): number {
-  return parseDuration(metaValue(policy, resource, "failure-timeout") ?? "") ?? 0;
-}
-
-function metaNumber(policy: PolicyDefinition, resource: string, name: string): number | null {
-  const value = metaValue(policy, resource, name);
-  return value === undefined ? null : (parseScore(value) ?? null);
-}
-
-/** Looks up a meta attribute on a resource, its parents and the defaults. Rules are not evaluated. */
-export function metaValue(
-  policy: PolicyDefinition,
-  instance: string,
-  name: string,
-): string | undefined {
-  const id = resourceIdOf(instance);
-  const chain = chainTo(policy.resources, id);
-  for (const resource of chain.reverse()) {
-    const template = resource.kind === "primitive" ? resource.template : undefined;
-    const below = policy.templates.find((each) => template !== undefined && each.id === template);
-    const value = firstValue([...resource.meta, ...(below?.meta ?? [])], name);
-    if (value !== undefined) return value;
-  }
-  return firstValue(policy.resourceDefaults, name);
-}
-
-function firstValue(sets: readonly AttributeSet[], name: string): string | undefined {
-  return sets.find((set) => set.values.has(name))?.values.get(name);
+  return optionsOf(policy, resource).possible("failure-timeout")[0] ?? 0;
 }
 
 /** The path from a top-level resource down to the resource with that id. */

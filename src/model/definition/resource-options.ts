@@ -41,7 +41,7 @@ interface Inheritance {
  *
  * A rule that depends only on the agent is decided here. Any other rule is *open*, because only the planner
  * evaluates it. `value` skips the sets with open rules, so all nodes agree at all times. A decision that must be safe
- * whichever rules hold uses `possible`.
+ * whichever rules hold uses `possible`. Reports show its first value, so that a scheduled stop is not an outage.
  */
 export class ResourceOptions {
   /** The sets that may apply, by precedence. Only those with an open rule still have one. */

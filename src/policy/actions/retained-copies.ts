@@ -1,4 +1,4 @@
-import { isHostAddress } from "../../model/definition/harmless-mark.ts";
+import { isHostAddress } from "../../model/definition/host-address-agents.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import { startOrder } from "../ordering/start-order.ts";
 import { ACT } from "../state/action-flags.ts";

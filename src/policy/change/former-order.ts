@@ -1,11 +1,11 @@
 import type { Millis } from "../../core/units.ts";
 import { parseBoolean } from "../../core/written-boolean.ts";
-import { plainValue } from "../../model/definition/plain-value.ts";
 import type {
   EarlierPolicy,
   OrderConstraint,
   PolicyDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { optionsOf } from "../../model/definition/resolved-resources.ts";
 import {
   type Direction,
   isMandatory,
@@ -132,8 +132,10 @@ function mandatoryLinks(policy: PolicyDefinition): Links {
   const tags = new Map(policy.tags);
   const resources = policy.resources.flatMap((top): PolicyDefinition["resources"] => {
     const group = top.kind === "clone" ? top.child : top;
-    if (group.kind !== "group" || parseBoolean(plainValue(group.meta, "ordered")) !== false)
-      return [top];
+    const isUnordered = optionsOf(policy, group.id)
+      .possible("ordered")
+      .every((value) => value === false);
+    if (group.kind !== "group" || !isUnordered) return [top];
     const ids = group.members.map(({ id }) => id);
     tags.set(top.id, ids).set(group.id, ids);
     return group.members;
