@@ -2,6 +2,12 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { RECORDS } from "../src/cib/records.ts";
+import {
+  CLONE_SETTINGS,
+  FORMER_META,
+  PLACEMENT_SETTINGS,
+  RESOURCE_SETTINGS,
+} from "../src/model/settings/resource-settings.ts";
 
 /** The rules on layers and purity that the linter does not check. */
 const ROOT = resolve(import.meta.dirname, "..");
@@ -251,6 +257,57 @@ function stepsMachine(line: string): boolean {
     `coordinator\\.(?:${inputs})`,
     `(?:${restarts})`,
   ].some((pattern) => new RegExp(`(?<!#|this\\.|function )\\b${pattern}\\(`).test(line));
+}
+
+test.each([
+  ['resource.config.meta.get("collocated")', true],
+  ["plainValue(resource.meta, name) ?? plainValue(policy.resourceDefaults, name)", true],
+  ["resource.meta.some((set) => set.values.has(name))", true],
+  ["for (const set of resource.meta) {", true],
+  ['sets.map(({ values }) => values.get("clone-max"))', true],
+  ['plainValue(sets, "interleave")', true],
+  ['clone.meta["promotable"]', true],
+  ['options.value("promotable")', false],
+  ['plainValue(params, "device")', false],
+  ['action.meta?.["notify"]', false],
+])("looking up a meta attribute by string is noticed: %s", (code, expected) => {
+  expect(looksUpMeta(code)).toBe(expected);
+});
+
+test("only the resolver and the planner's unpack stage look up meta attributes by string", () => {
+  const readers = /^src\/(model\/definition\/resource-options\.ts|policy\/unpack\/)/;
+  const wrong = SOURCES.filter((file) => !readers.test(relative(ROOT, file))).flatMap((file) =>
+    withoutComments(readFileSync(file, "utf8"))
+      .split("\n")
+      .filter(looksUpMeta)
+      .map((line) => `${relative(ROOT, file)}: ${line.trim()}`),
+  );
+  expect(wrong).toEqual([]);
+});
+
+/** A node attribute has the name `maintenance` too. */
+const META_NAMES = Object.keys({
+  ...RESOURCE_SETTINGS,
+  ...CLONE_SETTINGS,
+  ...PLACEMENT_SETTINGS,
+  ...FORMER_META,
+})
+  .filter((name) => name !== "maintenance")
+  .join("|");
+
+/** The `meta` of an action or a request is different: it has the variables that the planner passes to an agent. */
+const META_LOOKUP = new RegExp(
+  [
+    "config\\.meta\\.(?:get|has)\\(",
+    "plainValue\\([^)]*\\b(?:meta|resourceDefaults)\\b",
+    "\\b(?:meta|resourceDefaults)\\b.*values\\.(?:get|has)\\(",
+    "\\bof [\\w.]+\\.(?:meta|resourceDefaults)\\)",
+    `(?:(?:values|meta)\\)?\\.(?:get|has)\\(|plainValue\\(.*, |\\bmeta\\[)"(?:${META_NAMES})"`,
+  ].join("|"),
+);
+
+function looksUpMeta(line: string): boolean {
+  return META_LOOKUP.test(line);
 }
 
 /** Names without a folder: the node itself, as all parts see it. */
