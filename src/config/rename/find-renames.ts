@@ -1,6 +1,6 @@
 import type { Definition } from "../../model/definition/definition.ts";
 import { newNames, type Rename } from "../../model/definition/rename.ts";
-import { likeness } from "../../model/definition/resource-likeness.ts";
+import { resembles } from "../../model/definition/resource-likeness.ts";
 import { type RenameTraits, renameTraits } from "./rename-traits.ts";
 
 /**
@@ -36,8 +36,7 @@ function pairPrimitives(pairing: Pairing<RenameTraits>): void {
   const arePrimitives: Match<RenameTraits> = (a, b) =>
     a.kind === "primitive" && b.kind === "primitive";
   const areEqual: Match<RenameTraits> = (a, b) => arePrimitives(a, b) && a.identity === b.identity;
-  const areAlike: Match<RenameTraits> = (a, b) =>
-    arePrimitives(a, b) && a.agent === b.agent && likeness(a, b) === "same";
+  const areAlike: Match<RenameTraits> = (a, b) => arePrimitives(a, b) && resembles(a, b, "same");
   pairing.keepNames(areEqual);
   // A name that remains passes to another resource only if that matches better than the entry with that name.
   pairing.pair((a, b) => areEqual(a, b) && a.params.size > 0);

@@ -2,7 +2,7 @@ import { isOverrideOf } from "../../cib/carried-state.ts";
 import type { NameChange } from "../../model/cluster/carry-over.ts";
 import type { Override } from "../../model/cluster/cib.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
-import { likeness } from "../../model/definition/resource-likeness.ts";
+import { type Likeness, resembles } from "../../model/definition/resource-likeness.ts";
 import type { ResourceTraits } from "../../model/definition/resource-traits.ts";
 import type { RenameFacts } from "./rename-facts.ts";
 
@@ -25,13 +25,11 @@ export function unclearRenames(facts: RenameFacts): {
   const added = [...after.values()].filter(
     ({ id, kind }) => kind === "primitive" && !continued.has(id),
   );
-  const heirs = (old: ResourceTraits, accepted: readonly string[]): string[] =>
+  const heirs = (old: ResourceTraits, threshold: Likeness): string[] =>
     old.primitives.flatMap(
       (id) =>
         successor(id) ??
-        added
-          .filter((each) => accepted.includes(likeness(before.get(id)!, each)))
-          .map((each) => each.id),
+        added.filter((each) => resembles(before.get(id)!, each, threshold)).map((each) => each.id),
     );
   const stops: NameChange[] = [];
   const warnings: Diagnostic[] = [];
@@ -47,11 +45,7 @@ export function unclearRenames(facts: RenameFacts): {
     const isGone = successor(id) === undefined;
     const isStopped = isStoppedByHand(overrides);
     const reused = after.has(id) && !taken.has(id) ? [id] : [];
-    const held = !isStopped
-      ? []
-      : isGone
-        ? outermost(facts, heirs(old, ["same", "unknown"]))
-        : reused;
+    const held = !isStopped ? [] : isGone ? outermost(facts, heirs(old, "possibly-same")) : reused;
     for (const to of held) {
       stops.push({ from: id, to });
       warn(
@@ -70,8 +64,7 @@ export function unclearRenames(facts: RenameFacts): {
         .filter(({ resource }) => resource === id)
         .map((each) => (each.isRecord ? "the record of its data" : `the attribute ${each.name}`)),
     ];
-    const possible =
-      left.length === 0 ? [] : outermost(facts, heirs(old, ["same", "unknown", "replacement"]));
+    const possible = left.length === 0 ? [] : outermost(facts, heirs(old, "same-agent"));
     if (possible.length > 0) {
       warn(
         `${id} is removed, and is not evidently renamed to ${possible.join(" or ")}; not carried over: ${[...new Set(left)].join(", ")}`,

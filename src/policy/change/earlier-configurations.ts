@@ -6,6 +6,7 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
+import { resourceTraits } from "../../model/definition/resource-traits.ts";
 import { byPrecedence } from "../../model/definition/set-order.ts";
 import { mergeSets, mergeValues } from "../rules/merge-sets.ts";
 import type { WorkingSet } from "../state/working-set.ts";
@@ -38,7 +39,7 @@ export function configurationsIn(policy: PolicyDefinition): ReadonlyMap<string, 
       policy.resources.flatMap((top) =>
         flattened(policy, top).map((primitive) => [
           primitive.id,
-          { primitive, top, fingerprint: fingerprintOf(primitive) },
+          { primitive, top, fingerprint: resourceTraits(policy).get(primitive.id)!.fingerprint },
         ]),
       ),
     );
@@ -55,11 +56,6 @@ function flattened(policy: PolicyDefinition, resource: ResourceDefinition): Prim
   return (resource.kind === "group" ? resource.members : [resource.child])
     .flatMap((each) => flattened(policy, each))
     .map((each) => ({ ...each, params: [...resource.params, ...each.params] }));
-}
-
-function fingerprintOf({ agent, params }: PrimitiveDefinition): string {
-  const values = params.flatMap((set) => [...set.values]).sort();
-  return JSON.stringify([agent?.class, agent?.provider, agent?.type, values]);
 }
 
 /** Whether the configuration has these parameters under some outcome of its rules, with at most two that match. */

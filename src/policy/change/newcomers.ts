@@ -1,13 +1,11 @@
-import { parseBoolean } from "../../core/written-boolean.ts";
-import type {
-  EarlierPolicy,
-  PrimitiveDefinition,
-} from "../../model/definition/policy-definition.ts";
+import type { EarlierPolicy } from "../../model/definition/policy-definition.ts";
+import { resembles } from "../../model/definition/resource-likeness.ts";
+import { type ResourceTraits, resourceTraits } from "../../model/definition/resource-traits.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import type { Copy } from "./active-copies.ts";
-import { type Configuration, configurationsIn, successorOf } from "./earlier-configurations.ts";
+import { configurationsIn, successorOf } from "./earlier-configurations.ts";
 
-type Configurations = ReadonlyMap<string, Configuration>;
+type Traits = ReadonlyMap<string, ResourceTraits>;
 
 /** The primitives that were added, or given another agent or other parameters, since an earlier definition. */
 export class Newcomers {
@@ -15,9 +13,8 @@ export class Newcomers {
   /** Those of the edit that replaced that definition; none if removed resources are meant to keep running. */
   readonly ofSameEdit: readonly string[];
   readonly #ofSameEdit: ReadonlySet<string>;
-  readonly #before: Configurations;
-  readonly #usersBefore: ReadonlyMap<string, readonly string[]>;
-  readonly #users: ReadonlyMap<string, readonly string[]>;
+  readonly #before: Traits;
+  readonly #now: Traits;
 
   constructor(ws: WorkingSet, origin: EarlierPolicy) {
     const before = configurationsIn(origin.policy);
@@ -30,51 +27,24 @@ export class Newcomers {
       ? this.ids.filter((id) => next.has(id) && !before.has(id))
       : [];
     this.#ofSameEdit = new Set(this.ofSameEdit);
-    this.#before = before;
-    this.#usersBefore = usersByTrait([...before.values()]);
-    this.#users = usersByTrait(this.ids.map((id) => now.get(id)!));
+    this.#before = resourceTraits(origin.policy);
+    this.#now = resourceTraits(ws.definition);
   }
 
   hasNewName(id: string): boolean {
-    return !this.#before.has(id);
+    return this.#before.get(id)?.kind !== "primitive";
   }
 
-  /**
-   * The newcomers that may stand for the same thing as `leaver`. A value that two resources had at the same time,
-   * such as the name of an interface, does not identify either. For a removed resource, `ofSameEdit` is omitted.
-   */
+  /** The newcomers that may stand for the same thing as `leaver`. For a removed resource, `ofSameEdit` is omitted. */
   resembling({ id, fate }: Copy): string[] {
-    const traits = traitsOf(this.#before.get(id)!).filter(
-      (trait, index) => index === 0 || this.#usersBefore.get(trait)!.length === 1,
-    );
-    const ids = new Set(traits.flatMap((trait) => this.#users.get(trait) ?? []));
+    const old = this.#before.get(id)!;
+    const succeeds = (each: string): boolean =>
+      resembles(old, this.#now.get(each)!, "shared-clue", { needsEvidence: true });
+    const others = this.ids.filter((each) => each !== id);
+    if (fate !== "removed") return others.filter(succeeds);
     // Instances are also renamed when a primitive becomes a unique clone, or ceases to be one.
-    if (fate === "removed") ids.add(id);
-    else ids.delete(id);
-    return [...ids].filter((each) => fate !== "removed" || !this.#ofSameEdit.has(each));
+    return [...others, id].filter(
+      (each) => !this.#ofSameEdit.has(each) && (each === id || succeeds(each)),
+    );
   }
-}
-
-function usersByTrait(configurations: readonly Configuration[]): Map<string, string[]> {
-  const users = new Map<string, string[]>();
-  for (const configuration of configurations) {
-    for (const trait of traitsOf(configuration)) {
-      if (!users.has(trait)) users.set(trait, []);
-      users.get(trait)!.push(configuration.primitive.id);
-    }
-  }
-  return users;
-}
-
-/** The whole configuration, and then each value that could name an address, a path or a unit. */
-function traitsOf({ primitive, fingerprint }: Configuration): string[] {
-  const names = valuesOf(primitive)
-    .filter((value) => !/^\d{0,2}$/.test(value) && parseBoolean(value) === undefined)
-    .map((value) => value.replace(/^([\da-f.:]+)\/\d+$/i, "$1").replace(/(\/|\.service)$/, ""));
-  return [...new Set([fingerprint, ...names])];
-}
-
-/** The agent counts too, since its defaults may name the thing. */
-function valuesOf({ agent, params }: PrimitiveDefinition): string[] {
-  return [agent?.type ?? "", ...params.flatMap(({ values }) => [...values.values()])];
 }
