@@ -1,29 +1,82 @@
 import type { BlockRecord } from "../../cib/block-records.ts";
+import type { WallTime } from "../../core/units.ts";
 import { isSameAgent } from "../../model/agents/agent-name.ts";
+import type { Cib } from "../../model/cluster/cib.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { Configuration } from "../../policy/configuration-keys.ts";
+import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
+import { type Likeness, resembles } from "../../model/definition/resource-likeness.ts";
+import {
+  agentTraits,
+  type ResourceTraits,
+  resourceTraits,
+} from "../../model/definition/resource-traits.ts";
+import { configurationsOf } from "../../policy/configuration-keys.ts";
+import { earlierPolicies } from "../definition/earlier-definitions.ts";
+
+/** A resource that the block has covered, and that is no longer defined. */
+interface Predecessor {
+  readonly traits: ResourceTraits;
+  readonly threshold: Likeness;
+  /** The resources that were defined beside it, and therefore do not succeed it. */
+  readonly beside?: ReadonlyMap<string, ResourceTraits>;
+}
 
 /**
  * Carries a block over to a definition. The block always covers the resource's own name. It also covers a new
- * resource with the same agent that replaces a covered one, or that has the parameters that failed.
+ * resource that resembles a removed one, or that has the agent and parameters that failed.
  */
 export function coveringIn(
-  defined: ReadonlyMap<string, Configuration>,
+  policy: PolicyDefinition,
   block: BlockRecord,
+  cib: Cib,
+  now: WallTime,
 ): BlockRecord {
-  const withAgent = (wanted: BlockRecord["agent"]): string[] =>
-    [...defined].flatMap(([id, { agent }]) => (wanted && isSameAgent(agent, wanted) ? id : []));
-  const isReplaced = block.covered.some((id) => !defined.has(id));
+  const defined = configurationsOf(policy, now);
+  const predecessors = predecessorsOf(block, (id) => !defined.has(id), cib);
   const unrelated = new Set(block.unrelated);
-  const successors = withAgent(block.agent).filter(
-    (id) =>
-      !unrelated.has(id) &&
-      (isReplaced || defined.get(id)!.keys.some((key) => block.keys.includes(key))),
-  );
+  const successors = [...defined].flatMap(([id, { agent, keys }]) => {
+    if (unrelated.has(id)) return [];
+    const isSuccessor = predecessors.some(({ traits, threshold, beside }) => {
+      const next = resourceTraits(policy).get(id) ?? agentTraits(id, agent);
+      return beside?.get(id)?.kind !== "primitive" && resembles(traits, next, threshold);
+    });
+    return isSuccessor || keys.some((key) => block.keys.includes(key)) ? id : [];
+  });
   const names = new Set([resourceIdOf(block.instance), ...block.covered, ...successors]);
   const covered = [...names].filter((id) => defined.has(id));
   const agent = defined.get(covered[0] ?? "")?.agent ?? block.agent;
-  return { ...block, covered, agent, unrelated: withAgent(agent).filter((id) => !names.has(id)) };
+  const others = [...defined].flatMap(([id, each]) =>
+    agent && isSameAgent(each.agent, agent) && !names.has(id) ? id : [],
+  );
+  return { ...block, covered, agent, unrelated: others };
+}
+
+/**
+ * Little evidence is needed for what the edit that removes a resource adds. Later additions must name its object.
+ * The record has only the agent, so the parameters come from the stored definitions, as far as they reach.
+ */
+function predecessorsOf(
+  { instance, covered, agent }: BlockRecord,
+  isRemoved: (id: string) => boolean,
+  cib: Cib,
+): Predecessor[] {
+  return [...new Set([resourceIdOf(instance), ...covered])].filter(isRemoved).flatMap((id) => {
+    const isJustRemoved = covered.includes(id);
+    const threshold = isJustRemoved ? "same-agent" : "shared-object";
+    const beside = lastDefinitionWith(id, cib);
+    const found: Predecessor[] = beside ? [{ traits: beside.get(id)!, threshold, beside }] : [];
+    if (isJustRemoved && agent) found.push({ traits: agentTraits(id, agent), threshold });
+    return found;
+  });
+}
+
+function lastDefinitionWith(id: string, cib: Cib): ReadonlyMap<string, ResourceTraits> | undefined {
+  // The committed definition is searched too, because the policy may be that of a proposal.
+  for (const { policy } of earlierPolicies(cib, "")()) {
+    const traits = resourceTraits(policy);
+    if (traits.get(id)?.kind === "primitive") return traits;
+  }
+  return undefined;
 }
 
 /** The names under which an operator may know the block. */

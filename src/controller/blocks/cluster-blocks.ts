@@ -70,7 +70,7 @@ export class ClusterBlocks {
             this.#newRecord(name, { instance, ...block }),
         )
       : known;
-    return blocks.map((block) => coveringIn(configurationsOf(policy, this.#node.wall()), block));
+    return blocks.map((block) => coveringIn(policy, block, cib, this.#node.wall()));
   }
 
   /** The blocks of these resources on a node. An undefined argument matches all. */

@@ -1,0 +1,88 @@
+import { describe, expect, test } from "vitest";
+import { graceCluster, graceDefinition } from "./grace-cluster.ts";
+import { asked, dcOf, statusOf } from "./small-cluster.ts";
+
+const NODES = ["node1", "node2", "node3"];
+const address = (agent: string, params: string): string => `agent: ${agent}, params: { ${params} }`;
+const IPADDR2 = address("ocf:heartbeat:IPaddr2", "ip: 10.77.0.50, cidr_netmask: 24");
+const VIP = address("vip", "ip: 10.77.0.50/24");
+const OTHER_VIP = address("vip", "ip: 10.77.0.51/24");
+
+/** Pairs of resources that manage the same thing. */
+const EQUIVALENTS: [name: string, old: string, next: string][] = [
+  ["IPaddr2 by vip", IPADDR2, VIP],
+  ["vip by IPaddr2", VIP, IPADDR2],
+  ["IPaddr2 by a list", IPADDR2, address("vip", 'ip: "10.77.0.49/24 10.77.0.50/24"')],
+  [
+    "IPv6addr by vip",
+    address("ocf:heartbeat:IPv6addr", 'ipv6addr: "2001:DB8::50"'),
+    address("vip", 'ip: "2001:db8::50/64"'),
+  ],
+  ["an agent by a unit", "agent: ocf:heartbeat:nginx", "agent: systemd:nginx"],
+];
+
+/** A running cluster in which the operations in `failing`, such as `start old`, fail. */
+function site(...failing: string[]) {
+  const { cluster, acts } = graceCluster({ nodes: 3, fencing: "devices" });
+  for (const { world } of cluster.hosts) {
+    world.faults = (_, resource, action) =>
+      failing.includes(`${action} ${resource}`) ? { kind: "fail", rc: 1 } : undefined;
+  }
+  return {
+    cluster,
+    acts,
+    apply(entries: Record<string, string>, revertOnFailure = false): void {
+      const lines = Object.entries(entries).map(([id, body]) => `  ${id}: { ${body} }\n`);
+      const text = graceDefinition(NODES, {
+        nodes: 3,
+        fencing: "devices",
+        resources: lines.join(""),
+      });
+      const reply = asked(cluster, { method: "config-apply", text, author: "jo", revertOnFailure });
+      expect(reply).toMatchObject({ ok: true });
+      cluster.runFor(2_000);
+    },
+    row: (id: string) => statusOf(cluster).resources.find((each) => each.id === id),
+  };
+}
+
+describe("a block", () => {
+  function blocked(old: string, others: Record<string, string> = {}) {
+    const it = site("start old", "stop old");
+    it.apply({ old, ...others });
+    expect(it.row("old")?.blocked?.why?.code).toBe("NEVER_RAN");
+    return it;
+  }
+
+  test.each(EQUIVALENTS)(
+    "passes to the replacement of %s until it is confirmed",
+    (_, old, next) => {
+      const { cluster, acts, apply, row } = blocked(old);
+      apply({ next });
+      dcOf(cluster).upgradeDaemon(500);
+      cluster.runFor(5_000);
+      expect(acts.filter((act) => act.startsWith("start next"))).toEqual([]);
+      const why = row("next")?.blocked?.why;
+      const ids = why?.code === "NEVER_RAN" ? why.blocks.map(({ id }) => id) : [];
+      expect(ids).toHaveLength(1);
+      asked(cluster, { method: "confirm-stopped", ids, author: "jo" });
+      cluster.runFor(2_000);
+      expect(row("next")?.role).toBe("Started");
+    },
+  );
+
+  test("covers its address when a later edit adds it with another agent", () => {
+    const { apply, row } = blocked(IPADDR2);
+    apply({});
+    apply({ next: VIP, other: OTHER_VIP });
+    expect(row("next")?.blocked?.why?.code).toBe("NEVER_RAN");
+    expect(row("other")?.role).toBe("Started");
+  });
+
+  test("covers neither another address nor a resource that was defined beside it", () => {
+    const arp = address("ocf:heartbeat:SendArp", "ip: 10.77.0.50");
+    const { apply, row } = blocked(IPADDR2, { arp });
+    apply({ arp, other: OTHER_VIP });
+    expect([row("arp")?.role, row("other")?.role]).toEqual(["Started", "Started"]);
+  });
+});
