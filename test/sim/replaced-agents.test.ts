@@ -86,3 +86,26 @@ describe("a block", () => {
     expect([row("arp")?.role, row("other")?.role]).toEqual(["Started", "Started"]);
   });
 });
+
+describe("a watched edit", () => {
+  function outcomeOf(old: string, next: string) {
+    const { cluster, apply, row } = site("start next");
+    apply({ old });
+    apply({ next }, true);
+    const watch = () => {
+      const cib = cluster.observe(dcOf(cluster))?.cib;
+      return [...(cib?.history ?? []), cib?.definition][2]?.watch;
+    };
+    cluster.runUntil(() => ["kept", "reverted"].includes(watch()?.state ?? ""), 60_000);
+    cluster.runFor(2_000);
+    return { state: watch()?.state, role: row("old")?.role };
+  }
+
+  test.each(EQUIVALENTS)("is rolled back if the replacement of %s fails", (_, old, next) => {
+    expect(outcomeOf(old, next)).toEqual({ state: "reverted", role: "Started" });
+  });
+
+  test("is kept if another address with another agent fails", () => {
+    expect(outcomeOf(IPADDR2, OTHER_VIP).state).toBe("kept");
+  });
+});

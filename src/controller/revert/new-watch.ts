@@ -3,6 +3,8 @@ import { parseDuration } from "../../core/written-duration.ts";
 import type { ChangeWatch, WatchedResource } from "../../model/cluster/change-watch.ts";
 import type { CheckSettings, Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { likeliestPredecessor } from "../../model/definition/resource-likeness.ts";
+import { resourceTraits } from "../../model/definition/resource-traits.ts";
 import type { Plan, SummaryRow } from "../../model/reports/plan.ts";
 import { hasQuorum } from "../../model/reports/service-report.ts";
 import { servingInstances } from "../../model/reports/serving-instances.ts";
@@ -56,11 +58,13 @@ export function newWatch(
     ...services.map(({ resource }) => resource),
     ...(differs(old.policy.operationDefaults, next.policy.operationDefaults) ? after.keys() : []),
   ].flatMap((id) => families.get(id) ?? []);
-  const removed = [...before].filter(([id]) => !after.has(id) && expected(id).instances > 0);
+  const removed = [...before.keys()]
+    .filter((id) => !after.has(id) && expected(id).instances > 0)
+    .map((id) => resourceTraits(old.policy).get(id)!);
   const resources = [...new Set(affected)].flatMap((id): WatchedResource[] => {
     const formerId = before.has(id)
       ? undefined
-      : removed.find(([, each]) => mayReplace(after.get(id)!, each))?.[0];
+      : likeliestPredecessor(removed, resourceTraits(next.policy).get(id)!, "same-group")?.id;
     const service = expected(formerId ?? id);
     return service.instances === 0 ? [] : [{ id, ...(formerId && { formerId }), ...service }];
   });
@@ -110,10 +114,6 @@ function changedItems<Item extends { readonly name: string }>(
       item,
     ),
   );
-}
-
-function mayReplace(added: ConfiguredPrimitive, removed: ConfiguredPrimitive): boolean {
-  return added.top === removed.top || !differs(added.agent, removed.agent);
 }
 
 /** The interval of the most frequent monitor; 0 without one. */
