@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { likeliestPredecessor, likeness } from "../../src/model/definition/resource-likeness.ts";
-import { resourceTraits } from "../../src/model/definition/resource-traits.ts";
+import { likeliestPredecessor, likeness } from "../../src/model/succession/resource-likeness.ts";
+import { resourceTraits } from "../../src/model/succession/resource-traits.ts";
 
 /** The other resources make `eth0`, `www` and their agents common. */
 function traitsOf(body: string, more = "") {

@@ -4,7 +4,7 @@ import { engineOf, PART_SUFFIXES } from "../../config/resources/database-engines
 import { RESOURCE_ID } from "../../config/resources/resource-entry.ts";
 import { writtenResource } from "../../interop/pcs/interpreter/written-resources.ts";
 import type { Rename } from "../../model/definition/rename.ts";
-import { resourceTraits } from "../../model/definition/resource-traits.ts";
+import { resourceTraits } from "../../model/succession/resource-traits.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";

@@ -1,6 +1,6 @@
 import type { Definition } from "../../model/definition/definition.ts";
 import { newNames, type Rename } from "../../model/definition/rename.ts";
-import { resembles } from "../../model/definition/resource-likeness.ts";
+import { resembles } from "../../model/succession/resource-likeness.ts";
 import { type RenameTraits, renameTraits } from "./rename-traits.ts";
 
 /**

@@ -1,6 +1,6 @@
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Rename } from "../../model/definition/rename.ts";
-import { resourceTraits } from "../../model/definition/resource-traits.ts";
+import { resourceTraits } from "../../model/succession/resource-traits.ts";
 import { diffDefinitions } from "../diff/diff-definitions.ts";
 import { loadDefinition } from "../load-definition.ts";
 import { findRenames } from "./find-renames.ts";

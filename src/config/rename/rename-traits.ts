@@ -3,7 +3,7 @@ import {
   type ResolvedResource,
   resolvedResources,
 } from "../../model/definition/resolved-resources.ts";
-import { type ResourceTraits, resourceTraits } from "../../model/definition/resource-traits.ts";
+import { type ResourceTraits, resourceTraits } from "../../model/succession/resource-traits.ts";
 
 /** Adds the properties that decide between several resources that are equally alike. */
 export interface RenameTraits extends ResourceTraits {

@@ -4,12 +4,12 @@ import { isSameAgent } from "../../model/agents/agent-name.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
-import { type Likeness, resembles } from "../../model/definition/resource-likeness.ts";
+import { type Likeness, resembles } from "../../model/succession/resource-likeness.ts";
 import {
   agentTraits,
   type ResourceTraits,
   resourceTraits,
-} from "../../model/definition/resource-traits.ts";
+} from "../../model/succession/resource-traits.ts";
 import { configurationsOf } from "../../policy/configuration-keys.ts";
 import { earlierPolicies } from "../definition/earlier-definitions.ts";
 

@@ -1,7 +1,7 @@
 import { RECORD_PREFIX } from "../../cib/agent-records.ts";
 import { hasRow, hasTrait } from "../../cib/attribute-traits.ts";
 import type { Cib } from "../../model/cluster/cib.ts";
-import type { ResourceTraits } from "../../model/definition/resource-traits.ts";
+import type { ResourceTraits } from "../../model/succession/resource-traits.ts";
 
 /** A record or permanent attribute whose name is `prefix + resource + suffix`. */
 export interface OwnedAttribute {

@@ -1,5 +1,5 @@
 import type { Cib } from "../../model/cluster/cib.ts";
-import type { ResourceTraits } from "../../model/definition/resource-traits.ts";
+import type { ResourceTraits } from "../../model/succession/resource-traits.ts";
 import type { OwnedAttribute } from "./attribute-owners.ts";
 
 /** The resources before and after an edit, and the state that is stored for them. */

@@ -8,7 +8,7 @@ import type { Cib } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { newNames, type Rename } from "../../model/definition/rename.ts";
-import { resourceTraits } from "../../model/definition/resource-traits.ts";
+import { resourceTraits } from "../../model/succession/resource-traits.ts";
 import { ownedAttributes } from "./attribute-owners.ts";
 import type { RenameFacts } from "./rename-facts.ts";
 import { unclearRenames } from "./unclear-renames.ts";

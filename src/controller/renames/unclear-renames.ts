@@ -2,8 +2,8 @@ import { isOverrideOf } from "../../cib/carried-state.ts";
 import type { NameChange } from "../../model/cluster/carry-over.ts";
 import type { Override } from "../../model/cluster/cib.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
-import { type Likeness, resembles } from "../../model/definition/resource-likeness.ts";
-import type { ResourceTraits } from "../../model/definition/resource-traits.ts";
+import { type Likeness, resembles } from "../../model/succession/resource-likeness.ts";
+import type { ResourceTraits } from "../../model/succession/resource-traits.ts";
 import type { RenameFacts } from "./rename-facts.ts";
 
 const HINT = "if this is a rename, make it a separate change: paceline resource rename OLD NEW";

@@ -3,12 +3,12 @@ import { parseDuration } from "../../core/written-duration.ts";
 import type { ChangeWatch, WatchedResource } from "../../model/cluster/change-watch.ts";
 import type { CheckSettings, Definition } from "../../model/definition/definition.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import { likeliestPredecessor } from "../../model/definition/resource-likeness.ts";
-import { resourceTraits } from "../../model/definition/resource-traits.ts";
 import type { Plan, SummaryRow } from "../../model/reports/plan.ts";
 import { hasQuorum } from "../../model/reports/service-report.ts";
 import { servingInstances } from "../../model/reports/serving-instances.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { likeliestPredecessor } from "../../model/succession/resource-likeness.ts";
+import { resourceTraits } from "../../model/succession/resource-traits.ts";
 import { servedAfter } from "../forecast/plan-outcome.ts";
 import {
   type ConfiguredPrimitive,

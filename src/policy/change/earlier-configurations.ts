@@ -6,8 +6,8 @@ import type {
   PrimitiveDefinition,
   ResourceDefinition,
 } from "../../model/definition/policy-definition.ts";
-import { resourceTraits } from "../../model/definition/resource-traits.ts";
 import { byPrecedence } from "../../model/definition/set-order.ts";
+import { resourceTraits } from "../../model/succession/resource-traits.ts";
 import { mergeSets, mergeValues } from "../rules/merge-sets.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { digestOf } from "../unpack/digests.ts";

@@ -1,6 +1,6 @@
 import type { EarlierPolicy } from "../../model/definition/policy-definition.ts";
-import { resembles } from "../../model/definition/resource-likeness.ts";
-import { type ResourceTraits, resourceTraits } from "../../model/definition/resource-traits.ts";
+import { resembles } from "../../model/succession/resource-likeness.ts";
+import { type ResourceTraits, resourceTraits } from "../../model/succession/resource-traits.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import type { Copy } from "./active-copies.ts";
 import { configurationsIn, successorOf } from "./earlier-configurations.ts";

@@ -1,12 +1,12 @@
 import { parseBoolean } from "../../core/written-boolean.ts";
 import { formatAgentName } from "../agents/agent-name.ts";
-import type { AgentName, ResourceDefinition } from "./policy-definition.ts";
+import type { AgentName, ResourceDefinition } from "../definition/policy-definition.ts";
 import {
   type ResolvedResource,
   type ResourceSections,
   resolvedResources,
-} from "./resolved-resources.ts";
-import { listedAddresses } from "./vip-addresses.ts";
+} from "../definition/resolved-resources.ts";
+import { listedAddresses } from "../definition/vip-addresses.ts";
 
 /** The properties by which a resource is recognized under another name or agent. */
 export interface ResourceTraits {
