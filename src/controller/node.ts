@@ -6,7 +6,7 @@ import type { Cib } from "../model/cluster/cib.ts";
 import type { MessagingConfig } from "../model/cluster/peer.ts";
 import type { StatusWarning } from "../model/reports/status-report.ts";
 import { configureServices } from "./balancing/node-services.ts";
-import { coordinatorOf } from "./contracts/node-facts.ts";
+import { coordinatorOf, isQuorate } from "./contracts/node-facts.ts";
 import type { NodeInput, NodeOutput } from "./contracts/node-io.ts";
 import type { Coordination } from "./contracts/node-message.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
@@ -186,12 +186,11 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
   }
 }
 
-/**
- * Whether an advertisement reached only the membership and had no effect. Each peer sends one per
- * loss.
- */
-function isIdleAdvert({ out }: ThisNode, input: NodeInput, events: number): boolean {
-  return (
-    input.kind === "peer" && input.event.kind === "peer-advert" && events === 1 && out.length === 0
-  );
+/** Whether an advertisement reached only the membership and had no effect. Each peer sends one per loss. */
+function isIdleAdvert(node: ThisNode, input: NodeInput, events: number): boolean {
+  if (input.kind !== "peer" || input.event.kind !== "peer-advert") return false;
+  // The report of a node outside the view is read by `admission/sightings.ts`.
+  const { advert, node: name } = input.event;
+  const isReport = advert.report !== undefined && isQuorate(node) && !node.members().has(name);
+  return !isReport && events === 1 && node.out.length === 0;
 }

@@ -1,6 +1,7 @@
 import type { Tick } from "../core/machine.ts";
 import { earliest } from "../core/timers.ts";
 import type { Instant } from "../core/units.ts";
+import { ProbeMarks } from "./admission/probe-marks.ts";
 import type { MachineInputs } from "./contracts/machine-inputs.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
 import type { Part } from "./contracts/part.ts";
@@ -77,7 +78,8 @@ export const PART_TABLE: readonly Row[] = [
   ({ fencing }) => fencing.failures,
 
   ({ peers }) => peers.versions,
-  // Admission applies only if the versions of all nodes support it.
+  ({ node, planning }) => new ProbeMarks(node, planning.coordinator),
+  // Admission needs the versions of all nodes, and reports this node's mark.
   ({ admission }) => admission,
   ({ node, planning }) => new ChangeWatcher(node, () => planning.coordinator.settled),
   ({ takeover }) => takeover,

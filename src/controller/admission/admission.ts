@@ -4,7 +4,6 @@ import type { ThisNode } from "../contracts/this-node.ts";
 import type { Peers } from "../peers/peers.ts";
 import type { Planning } from "../planning/node-planning.ts";
 import { AdmissionRecords } from "./admission-records.ts";
-import { ProbeMarks } from "./probe-marks.ts";
 import { Sightings } from "./sightings.ts";
 import { WaitingNodes } from "./waiting-nodes.ts";
 
@@ -23,7 +22,6 @@ export class Admission {
   readonly #node: ThisNode;
   readonly #peers: Peers;
   readonly #planning: Planning;
-  readonly #marks = new ProbeMarks();
   readonly #sightings = new Sightings();
   readonly #records = new AdmissionRecords();
   readonly waiting: WaitingNodes;
@@ -52,7 +50,6 @@ export class Admission {
     if (nodes.length !== reserved.size || nodes.some((name) => !reserved.has(name)))
       node.events.add("membership", { kind: "reserved", nodes });
     const isUsed = node.definition.choices.fencingEnabled && support === "all";
-    this.#marks.reconcile(node, coordinator);
     peers.ownReport.reconcile(node, peers.membership, executor);
     this.#sightings.reconcile(node, peers, coordinator.status, isUsed);
     if (isUsed) this.#records.reconcile(node, coordinator.status);

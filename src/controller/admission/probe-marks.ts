@@ -7,10 +7,18 @@ import type { Coordinator } from "../planning/coordinator.ts";
 
 /** On an acting coordinator: tells each unadmitted member the outcome of its probes and stops. Only a plan shows it. */
 export class ProbeMarks {
+  readonly #node: ThisNode;
+  readonly #coordinator: Coordinator;
   #plan: Plan | undefined;
 
-  reconcile(node: ThisNode, coordinator: Coordinator): void {
-    const { plan, status, by, runner, inherited } = coordinator;
+  constructor(node: ThisNode, coordinator: Coordinator) {
+    this.#node = node;
+    this.#coordinator = coordinator;
+  }
+
+  reconcile(): void {
+    const node = this.#node;
+    const { plan, status, by, runner, inherited } = this.#coordinator;
     if (plan === this.#plan) return;
     this.#plan = plan;
     if (plan === undefined || !by?.acting || status.missing().length > 0) return;
@@ -28,6 +36,10 @@ export class ProbeMarks {
         ? "active"
         : "idle";
       if (reportOf(attributes, RECORDS.probed) === value) continue;
+      if (name === node.self) {
+        node.records.enforce(RECORDS.probed, value, attributes);
+        continue;
+      }
       const order = {
         kind: "set-attribute",
         term: by.term,

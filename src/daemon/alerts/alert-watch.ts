@@ -1,5 +1,5 @@
-import { KEPT_HERE } from "../../controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../controller/contracts/node-io.ts";
+import { KEPT_HERE } from "../../controller/contracts/surplus-copies.ts";
 import type { NodeBelief } from "../../controller/node.ts";
 import type { Machine } from "../../core/machine.ts";
 import type { Note } from "../../core/note.ts";

@@ -1,5 +1,5 @@
-import { KEPT_HERE } from "../../controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../controller/contracts/node-io.ts";
+import { KEPT_HERE } from "../../controller/contracts/surplus-copies.ts";
 import type { Instant } from "../../core/units.ts";
 import { isActiveCode, OCF } from "../../model/agents/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../../model/agents/operation.ts";
