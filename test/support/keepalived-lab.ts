@@ -57,7 +57,8 @@ export function runKeepalived(lab: Lab, node: LabNode, text: string): number {
   const child = lab.spawn(
     node.namespace,
     "keepalived",
-    ["-n", "-l", "-D", "-P", "-i", node.name, "-f", file, ...files],
+    // Without -G and a syslog daemon, each line also goes to the console, which can stall keepalived for seconds.
+    ["-n", "-l", "-G", "-D", "-P", "-i", node.name, "-f", file, ...files],
     {
       log: node.logFile,
     },

@@ -343,3 +343,17 @@ test("beside release 0.4, no node advertises seats or counts on a report", () =>
   expect(statusOn(dc).nodes.map(({ why }) => why?.code)).not.toContain("WAITING");
   expect(cluster.trace.lines().filter((line) => line.includes("waiting-outside"))).toEqual([]);
 });
+
+test.each([100, 1_000, 3_000])(
+  "without fencing, a server whose daemon returns deaf after %i ms has stopped before another starts",
+  (downMs) => {
+    const { cluster, hosts, owners } = linkScenario({ witness: "none", fencing: "none" });
+    const [dc, server, other] = hosts;
+    server.upgradeDaemon(downMs);
+    expect(cluster.runUntil(() => server.daemon === undefined, 2_000, 1)).toBe(true);
+    cluster.network.cutBetween([dc.name, other.name], [server.name], cluster.links);
+    const hasMoved = () => owners().some((name) => name !== server.name);
+    expect(cluster.runUntil(hasMoved, 20_000, 10)).toBe(true);
+    expect(owners()).not.toContain(server.name);
+  },
+);
