@@ -64,7 +64,6 @@ properties:
   observe-only: false                 # set by paceline adopt; needs maintenance-mode
   start-failure-is-fatal: true
   grace-period: 4s                    # how long a node may be silent before fencing and recovery
-  standing-orders: true               # without fencing, start quick resources without waiting for the DC
   enable-startup-probes: true
   stop-all-resources: false
   stop-orphan-resources: true

@@ -15,12 +15,9 @@ import { reconcileAttachment } from "./leadership/coordinator-link.ts";
 import type { Leadership } from "./leadership/node-leadership.ts";
 import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
-import { awaitsLost } from "./peers/effective-policy.ts";
 import type { LinkTable } from "./peers/link-table.ts";
 import { describeSituation } from "./peers/tie-breaker-input.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
-import { beginFirstStart, beginRemainingStarts } from "./standing/begun-starts.ts";
-import { mayActAlone } from "./standing/held-orders.ts";
 import type { OrderExecutor } from "./state/order-executor.ts";
 import { takeEvents } from "./take-event.ts";
 import { fenceForQuorum } from "./wanted-fencings.ts";
@@ -62,9 +59,7 @@ export class CoordinatorRole {
     const parts = this.#parts;
     const { node, peers, fencing, definition } = parts;
     const { coordinator, executor } = parts.planning;
-    // A DC would revoke the standing orders that are due, and a tie-breaker may delay them.
-    obeyStandingOrders(parts);
-    beginRemainingStarts(node, executor, parts.standing.begun);
+    describeSituation(node, peers.arbitration, peers.followed, definition.store);
     takeEvents(parts);
     const { hasChanged, lost } = peers.viewNews;
     peers.viewNews = { hasChanged: false, lost: [] };
@@ -76,23 +71,6 @@ export class CoordinatorRole {
     const facts = { wanted, lost: hasChanged ? lost : undefined };
     changeRole(node, definition.active, coordinator, fencing, facts);
     if (wanted?.acting === true) node.events.later(() => fenceForQuorum(parts));
-    takeEvents(parts);
-  }
-}
-
-/** Carries out the standing orders that are due. */
-export function obeyStandingOrders(parts: NodeParts): void {
-  const { node, peers, planning, standing, leadership, definition } = parts;
-  describeSituation(node, peers.arbitration, peers.followed, definition.store);
-  takeEvents(parts);
-  const { held, begun } = standing;
-  if (held.due === undefined) return;
-  const isCurrent = held.isCurrent(node.now, node.cib.index, planning.executor.revision);
-  // Under any no-quorum-policy, a node that another member still hears is not declared down.
-  const isHeard = node.view?.elsewhere.includes(held.due.lost) === true;
-  if (!isCurrent || !mayActAlone(node, peers, leadership.leave, definition.active)) held.drop();
-  else if (!isHeard && !awaitsLost(node, peers, planning.coordinator.status)) {
-    beginFirstStart(node, planning.executor, begun, held.take()!, peers.lastContacts);
     takeEvents(parts);
   }
 }

@@ -39,7 +39,6 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
     LOST_AGAIN: ({ node, peers }) => reunionWait(node, peers.reunions),
     RETURNING: ({ fencing }) => waitFor(fencing.departures.returningMembers()),
     ADMISSION: ({ admission }) => waitFor(admission.waiting.unrecorded()),
-    STANDING_ORDERS: ({ standing }) => standing.wait(),
   },
   coordinator: {
     NO_STATUS: ({ planning }) => waitFor(planning.coordinator.status.missing()),

@@ -17,17 +17,13 @@ import type { NodeParts } from "./node-parts.ts";
 import { sendAwaitedNodes } from "./peers/restart-grace.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailbackMemory } from "./planning/failback-memory.ts";
-import { sendStandingResults } from "./standing/begun-starts.ts";
-import { handleStandingOrders, reportDueStarts } from "./standing/held-orders.ts";
-import { handleOrdersHeld } from "./standing/issued-orders.ts";
 import { acceptConfirmation } from "./takeover/confirmations.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
 /** Routes a message from a peer, or from this node itself, to the responsible part. */
 export function receive(parts: NodeParts, from: string, message: NodeMessage): void {
   const { node, peers, fencing } = parts;
-  const { coordinator, executor } = parts.planning;
-  const { held } = parts.standing;
+  const { coordinator } = parts.planning;
   const activeDefinition = parts.definition.active;
   switch (message.t) {
     case "raft":
@@ -46,10 +42,6 @@ export function receive(parts: NodeParts, from: string, message: NodeMessage): v
       break;
     case "order":
       parts.holds.orders.receive(from, message);
-      break;
-    case "standing":
-    case "standing-lease":
-      handleStandingOrders(node, executor, held, from, message);
       break;
     case "ask":
       node.events.add("router", { kind: "ask", from, id: message.id, request: message.request });
@@ -171,14 +163,10 @@ function receiveRecovery(
 function receiveCollect(parts: NodeParts, from: string, by: Coordination): void {
   const { node, peers } = parts;
   const { leave, attachment } = parts.leadership;
-  const { executor } = parts.planning;
-  const { held, begun } = parts.standing;
   sendAwaitedNodes(node, peers.restarts, from);
-  reportDueStarts(node, held, from, by);
   answerCollect(node, attachment, parts, from, by);
   peers.trust.collected();
   node.events.later(() => {
-    sendStandingResults(node, executor, begun, by);
     resendLoadAndLeave(node, leave, parts.definition.active, parts.planning, parts.host.load);
   });
 }
@@ -257,7 +245,7 @@ function resendLoadAndLeave(
 function receiveReport(
   parts: NodeParts,
   from: string,
-  message: Extract<NodeMessage, { t: "status" | "delta" | "result" | "done" | "standing-held" }>,
+  message: Extract<NodeMessage, { t: "status" | "delta" | "result" | "done" }>,
 ): void {
   const { node } = parts;
   switch (message.t) {
@@ -278,16 +266,11 @@ function receiveReport(
         node.events.add("failing", { kind: "result", result: message.result });
         break;
       }
-      if (message.standing !== undefined) {
-        node.incidents.startedAlone(message.result, message.standing, node.wall());
-      } else if (!parts.retries.routine.isRoutine(message.result)) {
+      if (!parts.retries.routine.isRoutine(message.result)) {
         node.incidents.result(message.result, node.wall());
       }
       node.events.add("retries", { kind: "result", result: message.result });
       node.events.add("coordinator", { kind: "result", result: message.result });
-      break;
-    case "standing-held":
-      handleOrdersHeld(node, parts.planning.coordinator, parts.standing.issued, from, message);
       break;
     case "done": {
       const { key, ok } = message;

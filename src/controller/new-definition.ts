@@ -135,7 +135,7 @@ function cibChanged(
       node.incidents.byHand(definitionFact(version), node.wall());
     }
   }
-  // Bookkeeping aborts no transition. An idle DC plans nevertheless, to renew its standing orders.
+  // Bookkeeping aborts no transition. An idle DC plans nevertheless, since a record may change the plan.
   const isBookkeeping =
     command?.kind === "nothing" ||
     (command?.kind === "set-attribute" && !hasTrait("permanent", command.name, "replans")) ||

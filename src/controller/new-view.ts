@@ -93,7 +93,6 @@ function newView(parts: NodeParts, view: View): void {
   reconcileRestarts(node, peers.restarts, view);
   fencing.departures.update();
   updateOutdatedPeers(node, peers.membership, parts.definition.news);
-  parts.standing.held.viewed(view);
   const lost = [...peers.viewNews.lost, ...view.lost.map((each) => each.node)];
   peers.viewNews = { hasChanged: true, lost };
   node.out.push({ kind: "changed" });

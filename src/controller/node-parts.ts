@@ -27,8 +27,6 @@ import { retryPorts } from "./retries/retry-ports.ts";
 import { withAgentFacts } from "./settings/fencer-settings.ts";
 import { fencingLimit } from "./settings/fencing-limit.ts";
 import { mayExcludeRunningNode } from "./settings/voting-rules.ts";
-import { answeredAlready } from "./standing/begun-starts.ts";
-import { StandingParts } from "./standing/standing-parts.ts";
 import { OrderExecutor } from "./state/order-executor.ts";
 import { ForcedTakeovers } from "./takeover/forced-takeovers.ts";
 
@@ -48,7 +46,6 @@ export class NodeParts {
   readonly planning: Planning;
   readonly fencing: Fencing;
   readonly grace = new Grace();
-  readonly standing: StandingParts;
   readonly holds: Holds<NodeParts>;
   readonly blocks: ClusterBlocks;
   readonly retries: FailureRetries;
@@ -103,14 +100,9 @@ export class NodeParts {
         isAwaited: this.holds.orders.has("WATCHDOG"),
       }),
     });
-    this.standing = new StandingParts(node, peers, this.planning);
     this.host = new Host(this);
     this.holds = new Holds<NodeParts>(node, {
       ...{ rules, facts: this, executor, isSettled: () => coordinator.settled },
-      execute: (from, message) => {
-        if (answeredAlready(node, executor, this.standing.begun, from, message)) return;
-        node.events.add("member", { kind: "order", from, by: message.by, order: message.order });
-      },
     });
     this.blocks = new ClusterBlocks(node, coordinator);
     this.retries = new FailureRetries(

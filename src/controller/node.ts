@@ -12,7 +12,6 @@ import type { Coordination } from "./contracts/node-message.ts";
 import type { NodeOptions } from "./contracts/node-start.ts";
 import type { Part } from "./contracts/part.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
-import { obeyStandingOrders } from "./coordinator-role.ts";
 import { HOLD_RULES } from "./hold-list.ts";
 import { configureChecks } from "./host/host-checks.ts";
 import { NodeParts } from "./node-parts.ts";
@@ -129,7 +128,6 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
     parts.fencing.stale.paused(now - (this.#deadline ?? now), "main thread");
     this.#deadline = undefined;
     if (!this.#started) this.#start();
-    if (parts.standing.begun.rest !== undefined) this.#reconcile();
     if (input.kind === "tick") this.#tick(input);
     else takeInput(parts, input);
     const events = takeEvents(parts);
@@ -142,9 +140,7 @@ export class NodeMachine implements Machine<NodeInput, NodeOutput> {
       parts.peers.advertiser.reconcile();
       return node.out;
     }
-    if (parts.standing.held.due !== undefined) obeyStandingOrders(parts);
-    // Clients are waiting for the first start, so defer the rest to the next step, which is due at once.
-    if (parts.standing.begun.rest === undefined) this.#reconcile();
+    this.#reconcile();
     return node.out;
   }
 

@@ -16,6 +16,7 @@ import { SilentPeers } from "./grace/silent-peers.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { ServedShares } from "./peers/claim-delay.ts";
 import { DrillSchedule } from "./planning/drill-schedule.ts";
+import { LossForesight } from "./planning/loss-foresight.ts";
 import { SiteMemory } from "./planning/site-memory.ts";
 import { WitnessDrain } from "./planning/witness-drain.ts";
 import { ChangeWatcher } from "./revert/change-watcher.ts";
@@ -45,7 +46,6 @@ export const PART_TABLE: readonly Row[] = [
   ({ node, peers, definition }) => new AddressTurns(node, peers.listening, definition),
 
   // Waits expire before the coordinator plans.
-  ({ standing }) => standing,
   ({ peers }) => peers.releaseWaits,
   ({ peers }) => peers.reunions,
   ({ peers }) => peers.cutOff,
@@ -108,15 +108,13 @@ export const PART_TABLE: readonly Row[] = [
 
   // Any part above may have ended a hold.
   ({ holds }) => holds,
-  // Standing orders are withdrawn if anything has made a plan necessary.
-  ({ standing }) => standing.leases,
   // It only observes the result.
   (parts) => new HealthWatch(parts),
   // A start may have been waiting for the watchdog.
   ({ holds }) => holds.orders,
 
   machine("restarts", ({ peers }) => [peers.restarts]),
-  machine("calm", ({ leadership, standing }) => [leadership.dcChoice, standing.foresight]),
+  machine("calm", ({ leadership }) => [leadership.dcChoice]),
   machine("arbitration", ({ peers }) => [peers.arbitration]),
   machine("requests", ({ requests }) => [requests.handler]),
   machine("router", ({ requests }) => [requests.router]),
@@ -125,6 +123,9 @@ export const PART_TABLE: readonly Row[] = [
 
   // The parts above may have changed the view, or sent messages to this node.
   (parts) => new CoordinatorRole(parts),
+  // It waits for the cluster to settle, which any row above may have caused.
+  ({ node, definition, planning }) =>
+    new LossForesight(node, definition.store, planning.coordinator),
   // Peers see only the final state of a step.
   ({ peers }) => peers.advertiser,
   (parts) => new ExitSequence(parts),

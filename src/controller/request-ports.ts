@@ -120,11 +120,6 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     ...forecastPorts(parts),
     refuseSettings: (next) => refuseSettings(runningCluster(parts), next),
     lastRuns: (instances) => lastRuns(coordinator.status, instances),
-    nodesWithout: (feature) =>
-      coordinator.status.memberNames().filter((name) => {
-        const status = coordinator.status.get(name);
-        return status !== undefined && status.features?.includes(feature) !== true;
-      }),
     settled: () => coordinator.settled,
     remnants: () => allRemnants(parts),
     propose: (command, done) => node.events.propose(command, done),

@@ -25,8 +25,6 @@ import { fromArbitration, publishTieBreaker } from "./peers/tie-breaker-input.ts
 import { stepCoordinator } from "./planning/coordinator-inputs.ts";
 import { saveConfirmedEntries } from "./reports/timeline-rules.ts";
 import { fromFailing } from "./requests/fail-requests.ts";
-import { withCause } from "./standing/begun-starts.ts";
-import { foreseeLosses } from "./standing/loss-foresight.ts";
 import type { MemberOutput } from "./state/order-executor.ts";
 import type { TimelineSync } from "./timeline/timeline-sync.ts";
 
@@ -105,7 +103,7 @@ function takeEvent(parts: NodeParts, event: NodeEvent): void {
       leaveSteps(node, leave, parts.definition.active, planning, leave.step(now, event.input));
       break;
     case "calm":
-      stepCalm(parts, event.input);
+      if (parts.leadership.dcChoice.step(node, event.input)) chooseDc(parts);
       break;
     case "sharing":
       shareTimeline(node, parts.reports.sharing, event.input);
@@ -193,10 +191,7 @@ export function fromMember(parts: NodeParts, outputs: readonly MemberOutput[]): 
   for (const output of outputs) {
     switch (output.kind) {
       case "tell":
-        node.send(
-          output.node,
-          withCause(node, parts.planning.executor, parts.standing.begun, output.message),
-        );
+        node.send(output.node, output.message);
         break;
       case "run":
         node.out.push({ kind: "run", command: asTraced(node, output.command) });
@@ -240,14 +235,5 @@ function chooseDc(parts: NodeParts): void {
       parts.leadership.leave,
       parts.planning.coordinator,
     );
-  }
-}
-
-/** Runs the DC's background work once the cluster has been idle for a while. */
-function stepCalm(parts: NodeParts, input: MachineInputs["calm"]): void {
-  const { node, definition, planning, standing } = parts;
-  if (parts.leadership.dcChoice.step(node, input)) chooseDc(parts);
-  if (standing.foresight.step(node.now, input)) {
-    foreseeLosses(node, definition.store, planning.coordinator, standing.issued);
   }
 }

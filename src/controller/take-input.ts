@@ -128,7 +128,6 @@ function readPeerEvent(parts: NodeParts, event: PeerEvent): void {
     parts.grace.heard(node, event);
     parts.peers.versions.heard(event);
     if (event.kind === "self-paused") {
-      parts.standing.held.paused();
       parts.fencing.stale.paused(event.ms, "node");
     }
     peerEvent(node, parts.peers, parts.definition, parts.fencing, event);

@@ -13,7 +13,7 @@ const OUTPUT_MAX_FAILED = 2_000;
 
 /** Summarizes a finished operation for display. */
 export function lastRun(
-  { operation, intervalMs, params, standingFor }: OperationRequest,
+  { operation, intervalMs, params }: OperationRequest,
   { rc, status, exitReason, run }: RecordedOutcome,
   isUnexpected: boolean,
   at: number,
@@ -28,7 +28,6 @@ export function lastRun(
   return {
     ...{ operation, intervalMs, rc, status, failed, at },
     ...(durationMs === undefined ? {} : { tookMs: Math.round(durationMs) }),
-    ...(standingFor === undefined ? {} : { standingFor }),
     ...(exitReason === "" ? {} : { exitReason }),
     ...(stdout.trim() === "" ? {} : { stdout: tail(stdout, max) }),
     ...(stderr.trim() === "" ? {} : { stderr: tail(stderr, max) }),

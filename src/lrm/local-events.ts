@@ -30,7 +30,6 @@ interface OperationSelector {
 export type LocalInput =
   | Tick
   | { readonly kind: "execute"; readonly request: OperationRequest }
-  | { readonly kind: "execute-all"; readonly requests: readonly OperationRequest[] }
   /** A DC of this term was accepted. Queued requests of older terms are dropped. */
   | { readonly kind: "term"; readonly term: number }
   | ({

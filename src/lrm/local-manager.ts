@@ -132,9 +132,6 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       case "execute":
         this.#execute(input.request);
         break;
-      case "execute-all":
-        for (const request of input.requests) this.#execute(request);
-        break;
       case "term":
         this.#acceptTerm(input.term);
         break;

@@ -37,8 +37,7 @@ type EndedRun = Pick<AgentRun, "request" | "callId" | "startedAt">;
 
 /**
  * The status that this node reports to the DC: its operation history and its transient attributes,
- * including failcounts. The revision increases with every change except an agent's report, which
- * must not invalidate standing orders.
+ * including failcounts. The revision increases with every change except an agent's report.
  */
 export class LocalRecords {
   readonly agents: AgentKnowledge;
@@ -138,7 +137,7 @@ export class LocalRecords {
     const { callId, startedAt } = run;
     const request = { ...run.request, ...this.agents.restartParts(run.request) };
     if (count && hasFailed(request, outcome)) this.#countFailure(request);
-    // A new revision would invalidate this node's standing orders at every periodic announcement.
+    // A new revision would send the DC an update at every periodic announcement.
     this.#changed ||= request.operation !== "announce";
     if (!isUnrecorded(request.operation)) this.#unprobed.delete(request.resource);
     return this.#history.recordResult(request, callId, outcome, startedAt, this.wallSeconds());

@@ -33,15 +33,6 @@ describe("one operation at a time per instance", () => {
     expect(bench.execute("start", { resource: "b" })).toEqual(["guard b,a", "run b.start"]);
   });
 
-  test("the guardian is told once of starts that begin together, before the first runs", () => {
-    const requests = ["a", "b"].map((resource) => request("start", { resource }));
-    expect(new Bench().step({ kind: "execute-all", requests })).toEqual([
-      "guard b,a",
-      "run a.start",
-      "run b.start",
-    ]);
-  });
-
   test("a start-delay holds its own operation back, and no other", () => {
     const bench = new Bench();
     expect(bench.execute("monitor", { startDelayMs: 3000, expectedRc: 7 })).toEqual([]);

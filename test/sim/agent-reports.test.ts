@@ -85,7 +85,7 @@ test("an agent's message is shown with its remedy until a cleanup", () => {
   expect(messages()).toEqual([]);
 });
 
-test("changing lag causes no plan, and keeps the revision that standing orders name", (context) => {
+test("changing lag causes no plan, and keeps the revision of the status", (context) => {
   const { cluster, set, report } = replicated();
   cluster.runFor(20_000);
   context.onTestFinished(() => void vi.restoreAllMocks());

@@ -219,7 +219,7 @@ export function simulateCluster(run: ClusterRun): ClusterResult {
   return { cluster, acknowledged: writes.count, recoveryMs: Math.max(...recoveries) };
 }
 
-/** Standing orders are being given then, or have been. */
+/** The DC is about to precompute its plans then. */
 const CALM_MS: Millis = 100;
 
 /** By when the copy has started, as a share of the time of faults. */

@@ -31,7 +31,7 @@ function recoveryFrom(standby?: string): Recovery {
     profileOf("calm", 3),
     (names) =>
       smallDefinition(names, {
-        properties: "standing-orders: false, grace-period: 0",
+        properties: "grace-period: 0",
         resources: "  r1: { agent: dummy }\n",
         fencing: "",
       }),

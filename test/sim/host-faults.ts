@@ -15,7 +15,7 @@ export const HOST_FAULTS = {
     cluster.power.pressButton(host.name, between(random, 1, 500));
     return nothing;
   },
-  /** A node that runs something dies, mostly just before or after something that makes standing orders stale. */
+  /** A node that runs something dies, mostly just before or after something that makes precomputed plans stale. */
   "holder-lost"(cluster, random) {
     const busy = cluster.hosts.filter(({ world }) => world.active().size > 0);
     if (busy.length === 0) return nothing;

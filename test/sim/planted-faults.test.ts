@@ -4,7 +4,6 @@ import type { NodeInput } from "../../src/controller/contracts/node-io.ts";
 import type { NodeOptions } from "../../src/controller/contracts/node-start.ts";
 import { ActiveDefinition } from "../../src/controller/definition/active-definition.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
-import { HeldOrders } from "../../src/controller/standing/held-orders.ts";
 import { AssertionFailure } from "../../src/core/assert.ts";
 import { OriginWatch } from "../../src/messaging/identity/origin-watch.ts";
 import type { PlanAction } from "../../src/model/reports/plan.ts";
@@ -18,7 +17,7 @@ import { PROFILES, WITHOUT_GRACE } from "./profiles.ts";
 import type { ReplicaNode } from "./replica-node.ts";
 import { type ReplicaRun, simulateReplicas } from "./replica-simulation.ts";
 import { simplePlanner } from "./simple-planner.ts";
-import { busyHostOf, dcOf, profileOf, smallCluster } from "./small-cluster.ts";
+import { profileOf } from "./small-cluster.ts";
 
 /*
  * Checkers that can't fail prove nothing. Each test plants a fault that a cluster manager could
@@ -332,51 +331,3 @@ function hearsNoNetwork(node: NodeLayer): NodeLayer {
     nextDeadline: () => node.nextDeadline(),
   };
 }
-
-describe("standing orders", () => {
-  /** Something has moved away from a node, and at once that node is lost. */
-  const run = (seed: number) => {
-    const { cluster } = smallCluster(seed, profileOf("standing", 3));
-    cluster.startAll();
-    cluster.runFor(20_000);
-    const before = busyHostOf(cluster);
-    const target = [...before.world.active().keys()][0]!;
-    const others = cluster.hosts.filter((host) => host !== before);
-    const { name: node } = others[seed % 2]!;
-    const move = { id: `migrate:${target}`, kind: "migrate", target, node, author: "ann" } as const;
-    dcOf(cluster).request({ method: "override-set", override: move }, () => {});
-    cluster.runUntil(() => cluster.host(node).world.active().has(target), 5_000, 1);
-    before.powerOff();
-    cluster.runFor(5_000);
-  };
-
-  test("an order that is obeyed though it is void is caught", { timeout: TIMEOUT_MS }, () => {
-    const planted = [
-      vi.spyOn(HeldOrders.prototype, "drop").mockReturnValue(undefined),
-      vi.spyOn(HeldOrders.prototype, "isCurrent").mockReturnValue(true),
-    ];
-    const caught = caughtBy(run, 6, 1);
-    for (const each of planted) each.mockRestore();
-    expect(caught).toEqual(["active-once"]);
-    expect(caughtBy(run, 6, 1)).toEqual([]);
-  });
-
-  test("an order to start what runs elsewhere is caught", { timeout: TIMEOUT_MS }, () => {
-    const profile = profileOf("takeover", 3);
-    const takeover = (seed: number) => void simulateCluster({ seed, profile, isShort: true });
-    const { hold } = HeldOrders.prototype;
-    // Whoever is lost, it starts what it holds for any of them.
-    const planted = vi.spyOn(HeldOrders.prototype, "hold").mockImplementation(function (
-      this: HeldOrders,
-      { id, orders },
-    ) {
-      const all = Object.values(orders.starts).flat();
-      const starts = Object.fromEntries(Object.keys(orders.members).map((name) => [name, all]));
-      hold.call(this, { id, orders: { ...orders, starts } });
-    });
-    const caught = caughtBy(takeover, 10, 1);
-    planted.mockRestore();
-    expect(caught).toEqual(["active-once"]);
-    expect(caughtBy(takeover, 10, 1)).toEqual([]);
-  });
-});

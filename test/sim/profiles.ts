@@ -20,7 +20,7 @@ const HARDSHIPS = [
   "bad-weather",
 ] as const;
 
-/** Resources that wait for a grace period get no standing orders. */
+/** Resources are taken over at once, with the plans that the DC has made in advance. */
 export const WITHOUT_GRACE = ["no-quorum-policy: stop", "grace-period: 0"];
 
 interface TestedProfile extends Profile {
@@ -55,7 +55,7 @@ export const PROFILES: readonly TestedProfile[] = [
     recoveryMaxMs: 60_000,
   },
   {
-    name: "standing",
+    name: "foreseen",
     seeds: 50,
     nodes: [3, 5],
     kinds: ["power-off", "power-off", "power-cycle", "main-blocked", "leave", "resource-dies"],

@@ -70,14 +70,12 @@ function runMany(profiles: readonly AnyProfile[], campaign: Campaign): number {
     const begun = process.hrtime.bigint();
     const cpu = process.cpuUsage();
     const totals = { steps: 0, acknowledged: 0, recoveries: [] as number[], failed: 0, seeds: 0 };
-    let standing = 0;
     for (let seed = from; seed < from + count; seed++) {
       if (Number(process.hrtime.bigint() - begun) / 1e9 > campaign.seconds) break;
       if (totals.failed >= FAILURES_MAX) break;
       totals.seeds++;
       try {
         const { cluster, acknowledged, recoveryMs } = simulate({ seed, profile, isShort });
-        if (cluster.hosts.some((host) => host.standingStarts > 0)) standing++;
         totals.steps += cluster.steps;
         totals.acknowledged += acknowledged;
         totals.recoveries.push(recoveryMs);
@@ -94,7 +92,6 @@ function runMany(profiles: readonly AnyProfile[], campaign: Campaign): number {
       Math.round(recoveries[Math.floor(share * recoveries.length)] ?? 0);
     print(
       `${profile.name}: ${totals.seeds} seeds from ${from}, ${totals.failed} failed, ${totals.steps} steps, ` +
-        `${standing} seeds with a start by standing order, ` +
         `${totals.acknowledged} acknowledged writes, recovery median ${at(0.5)} ms, ` +
         `p99 ${at(0.99)} ms, ${(totals.seeds / cpuSeconds).toFixed(1)} seeds per CPU second`,
     );

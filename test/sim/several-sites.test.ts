@@ -32,7 +32,7 @@ test.each(["", `properties: { fencing-action: off }\n${FENCED}`])(
   },
 );
 
-test("an address that is taken over by a standing order stays at its site", () => {
+test("an address that is taken over at once stays at its site", () => {
   const { cluster, nodes } = running(
     "web: { agent: dummy, meta: { harmless-twice: true } }",
     "",

@@ -87,9 +87,6 @@ export class SimulatedHost {
   exitReason: string | undefined;
   readonly #file = new HostFile();
 
-  /** What its daemons have started by standing orders. */
-  standingStarts = 0;
-
   constructor(parts: HostParts) {
     this.name = parts.name;
     this.clock = parts.clock;
@@ -363,7 +360,6 @@ export class SimulatedHost {
         this.#exit(output);
         break;
       case "note":
-        if (output.event === "standing-order") this.standingStarts++;
         if (output.level !== "debug") this.#tell(() => describeNote(output));
         if (isDefect(output)) {
           throw new InvariantViolation("defect", this.#parts.queue.now, describeNote(output));

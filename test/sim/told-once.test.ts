@@ -92,7 +92,7 @@ test("a node that is lost", () => {
   const quorum = "info quorum: quorum: 2 of 3 votes, 2 needed: a majority";
   expect(told.map((line) => line.replace(/^(DC|node\d) /, ""))).toEqual([
     ...[lost, quorum, lost, quorum],
-    "info standing-order: r1 is started here by a standing order: node1 is lost",
+    "TRANSITION",
     "info operation-done: r1 started in N ms",
     "info settled: nothing is left to do",
   ]);

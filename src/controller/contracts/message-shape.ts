@@ -35,15 +35,6 @@ const STATUS = {
   unprobed: optional(listOf(has({ resource: isText }))),
 };
 
-const isStandingOrders = has({
-  cibIndex: isInteger,
-  revision: isInteger,
-  members: valuesOf(isInteger),
-  starts: valuesOf(
-    listOf(has({ key: isText, resource: isText, operation: isText, term: isInteger })),
-  ),
-});
-
 /** The required fields of each message type. */
 const SHAPES: Readonly<Record<string, Check>> = {
   raft: () => true,
@@ -63,15 +54,7 @@ const SHAPES: Readonly<Record<string, Check>> = {
   result: has({
     by: isCoordination,
     result: has({ key: isText, node: isText, resource: isText, term: isInteger, record: isRecord }),
-    standing: optional(has({ lost: isText, agoMs: isInteger, tookMs: isInteger })),
   }),
-  standing: has({
-    by: isCoordination,
-    id: isInteger,
-    orders: optional(isStandingOrders),
-  }),
-  "standing-held": has({ by: isCoordination, id: isInteger, at: isNumber }),
-  "standing-lease": has({ by: isCoordination, id: isInteger, at: isNumber }),
   ask: has({ id: isInteger, request: has({ method: isText }) }),
   answer: has({ id: isInteger, reply: has({ ok: isFlag }) }),
   "self-fence": has({ by: isCoordination, key: isText, reason: isText }),

@@ -1,15 +1,9 @@
-import type { Instant } from "../../core/units.ts";
-import type {
-  LocalStatus,
-  OperationRequest,
-  OperationResult,
-} from "../../model/agents/operation.ts";
+import type { LocalStatus, OperationResult } from "../../model/agents/operation.ts";
 import type { LeftActive } from "../../model/cluster/cluster-status.ts";
 import type { Failback } from "../../model/definition/failback.ts";
 import type { ControlReply, ControlRequest, TimelineEntry } from "../../model/reports/control.ts";
 import type { Hold } from "../../model/reports/hold-catalogue.ts";
 import type { NodeCommand } from "../../transition/transition-events.ts";
-import type { StandingCause } from "../timeline/incident-recorder.ts";
 import type { DeviceMessage } from "./device-message.ts";
 import { hasMessageShape } from "./message-shape.ts";
 import type { RecoveryMessage } from "./recovery-message.ts";
@@ -25,7 +19,6 @@ export interface Coordination {
 
 /** The messages between nodes, sent as JSON over the reliable channel. */
 export type NodeMessage =
-  | StandingMessage
   | DeviceMessage
   | RecoveryMessage
   | { readonly t: "raft"; readonly body: unknown }
@@ -46,8 +39,6 @@ export type NodeMessage =
       readonly t: "result";
       readonly by: Coordination;
       readonly result: OperationResult;
-      /** Earlier releases neither send nor read it. */
-      readonly standing?: StandingCause;
     }
   /** A control request that only the coordinator can answer, and its reply. */
   | { readonly t: "ask"; readonly id: number; readonly request: ControlRequest }
@@ -214,41 +205,3 @@ export function decodeMessage(payload: Uint8Array): NodeMessage | undefined {
 export interface SharedFailback extends Failback {
   readonly resource: string;
 }
-
-/** The standing orders of one member (see `standing/standing-order.ts`). */
-export interface StandingOrders {
-  /** The view with the incarnations, the member included. */
-  readonly members: Readonly<Record<string, number>>;
-  readonly cibIndex: number;
-  /** The revision of the member's status. */
-  readonly revision: number;
-  /** The operations that the member starts, by lost node. */
-  readonly starts: Readonly<Record<string, readonly OperationRequest[]>>;
-}
-
-/** Exchanged only between nodes that support standing orders. */
-export type StandingMessage =
-  /** DC to member: replaces the member's orders. Without `orders`, revokes them. */
-  | {
-      readonly t: "standing";
-      readonly by: Coordination;
-      readonly id: number;
-      readonly orders?: StandingOrders;
-    }
-  /** Member to DC: confirms the orders with that id. `at` is the member's time. */
-  | {
-      readonly t: "standing-held";
-      readonly by: Coordination;
-      readonly id: number;
-      readonly at: Instant;
-    }
-  /** DC to member: grants a lease on the orders. `at` echoes the `standing-held` message. */
-  | {
-      readonly t: "standing-lease";
-      readonly by: Coordination;
-      readonly id: number;
-      readonly at: Instant;
-    };
-
-/** The key prefix of operations that standing orders start. */
-export const STANDING_KEY = "standing/";

@@ -19,8 +19,6 @@ export interface OrderPorts<Facts> {
   readonly rules: HoldRules<Facts>["orders"];
   readonly facts: Facts;
   readonly executor: OrderExecutor;
-  /** Carries out an order that no hold delays. */
-  execute(from: string, message: OrderMessage): void;
 }
 
 /** Applies the holds of `hold-list.ts` to the orders that this node receives, and tells its coordinator of them. */
@@ -49,7 +47,7 @@ export class WaitingOrders<Facts> {
       }
       return;
     }
-    this.#ports.execute(from, message);
+    this.#node.events.add("member", { kind: "order", from, by, order });
   }
 
   has(code: HoldCodesOf<"orders">): boolean {

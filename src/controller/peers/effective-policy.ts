@@ -7,11 +7,7 @@ import { withProperty } from "../settings/cluster-properties.ts";
 import { untilFenced } from "../settings/fencing-priority.ts";
 import { isBarred, underArbitration } from "../settings/quorum-policy.ts";
 import { acceptsTwoOwners, hasRegister } from "../settings/voting-rules.ts";
-import type { CollectedStatus } from "../state/collected-status.ts";
 import type { Peers } from "./peers.ts";
-import { nodesStillReleasing } from "./release-waits.ts";
-import { awaitsRestart } from "./restart-grace.ts";
-import { reunionWait } from "./short-reunions.ts";
 
 /** The policy that this node uses for planning as the coordinator. */
 export function policyNow(
@@ -63,14 +59,4 @@ function mayBeReplaced({ view, definition }: NodeFacts): boolean {
 
 function keepsResources(policy: NoQuorumPolicy): boolean {
   return policy === "ignore" || policy === "freeze";
-}
-
-/** Whether a lost node may still be running resources, or is about to return. */
-export function awaitsLost(node: NodeFacts, peers: Peers, status: CollectedStatus): boolean {
-  return (
-    peers.arbitration.isDeciding() ||
-    awaitsRestart(peers.restarts) ||
-    reunionWait(node, peers.reunions) !== undefined ||
-    nodesStillReleasing(node, peers.releaseWaits, status).length > 0
-  );
 }

@@ -195,7 +195,7 @@ function unheardOwners(node: NodeFacts, releaseWaits: ReleaseWaits, view: View):
     .map(({ name }) => name);
 }
 
-/** Rule 1: the nodes whose wait is running. Plans and standing orders are suspended meanwhile. */
+/** Rule 1: the nodes whose wait is running. Planning is suspended meanwhile. */
 export function nodesStillReleasing(
   node: NodeFacts,
   releaseWaits: ReleaseWaits,

@@ -17,7 +17,7 @@ import {
   type Question,
   toMember,
 } from "../contracts/coordinator-ports.ts";
-import { type Coordination, STANDING_KEY } from "../contracts/node-message.ts";
+import type { Coordination } from "../contracts/node-message.ts";
 import { concernsPlan, type StatusDelta } from "../contracts/status-delta.ts";
 import { WorkLimits } from "../settings/work-limits.ts";
 import { CollectedStatus, isEffective } from "../state/collected-status.ts";
@@ -197,7 +197,6 @@ export class Coordinator {
 
   acceptResult(now: Instant, result: OperationResult): CoordinatorOutput[] {
     if (this.#by === undefined) return [];
-    if (result.key.startsWith(STANDING_KEY)) this.#log.unplanned();
     if (!this.runner.awaits(result.key) || this.#making.underWay)
       this.#want(`${result.record.operation} of ${result.resource} on ${result.node}`);
     return [...this.#run(now, { kind: "result", result }), ...this.#proceed(now)];

@@ -16,11 +16,6 @@ export class ForeseenPlans {
     return this.#state;
   }
 
-  /** The plans by lost node. */
-  get plans(): ReadonlyMap<string, Plan> {
-    return this.#plans;
-  }
-
   /** Invalidates all plans. */
   outdate(): void {
     this.#state += 1;

@@ -20,11 +20,6 @@ export class PlanLog {
     this.#isOpen = false;
   }
 
-  /** A member has started something that no plan of this DC has asked for. */
-  unplanned(): void {
-    this.#isOpen = true;
-  }
-
   /** Logs the completion. After that, the same changes are logged again. */
   settled(transition: number): Note[] {
     const isNews = this.#isOpen;

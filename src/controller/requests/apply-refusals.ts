@@ -2,7 +2,6 @@ import { presentMessage, presentNodes } from "../../cib/away-nodes.ts";
 import { unfencingLevels } from "../../fencing/device-use.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
-import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { ControlFailure, ControlRequest } from "../../model/reports/control.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import { wantsUnfencing } from "../../policy/unpack/unfencing-wanted.ts";
@@ -35,14 +34,6 @@ export function refuseApply(
   if (dryRun === true && current !== undefined && differs) {
     const message = `version ${current.version} by ${current.author} is in force, not ${baseVersion}`;
     return fail("CONFLICT", message, CONFLICT_HINT);
-  }
-  const older =
-    writtenProperty(definition.policy, "standing-orders") === undefined
-      ? []
-      : ports.nodesWithout("standing");
-  if (older.length > 0) {
-    const message = `${older.join(", ")} can't read standing-orders yet: the daemon there runs an earlier release`;
-    return fail("UNSUPPORTED", message, "upgrade paceline there first");
   }
   const next = definition.nodes.map(({ name }) => name);
   const remnants = ports.remnants();

@@ -1,7 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
 import type { CarryOver } from "../../model/cluster/carry-over.ts";
 import type { Cib, CibCommand, CibResult, Override } from "../../model/cluster/cib.ts";
-import type { Feature } from "../../model/cluster/feature.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { DrillRequest } from "../../model/definition/drill-result.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
@@ -46,8 +45,6 @@ export interface RequestPorts {
   withDefinition(definition: Definition, carry?: CarryOver): PolicyDefinition;
   /** The reason why the running cluster cannot change to these settings, if any. */
   refuseSettings(definition: Definition): ControlFailure | undefined;
-  /** The members that lack a feature. */
-  nodesWithout(feature: Feature): readonly string[];
   settled(): boolean;
   /** What may still run on each node. */
   remnants(): readonly Remnants[];

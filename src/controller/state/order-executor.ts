@@ -33,7 +33,6 @@ export class OrderExecutor {
   #serves: { readonly node: string; readonly by: Coordination } | undefined;
   #reported: LocalStatus | undefined;
   #term = 0;
-  #revision = 0;
   #lastChangeAt: Instant | undefined;
 
   constructor(lrm: LocalManager) {
@@ -74,11 +73,6 @@ export class OrderExecutor {
 
   status(): LocalStatus {
     return this.#lrm.status();
-  }
-
-  /** The revision of the status. With many resources, this is much cheaper than `status()`. */
-  get revision(): number {
-    return this.#revision;
   }
 
   /** Transient attributes of this node. */
@@ -228,7 +222,6 @@ export class OrderExecutor {
               },
             ];
       case "status-changed":
-        this.#revision = output.status.revision;
         return this.#report(output.status);
       default:
         return [output];

@@ -31,14 +31,11 @@ export class IncidentRecorder {
   #startedAt: WallTime | undefined;
   /** The last decision, kept until it has a result, so that a repetition is not recorded. */
   #decided: string | undefined;
-  #detectedAt: WallTime = 0;
   /** The last wait for a release. It is recorded only if a decision follows. */
   #release: { readonly nodes: readonly string[]; endedAt?: WallTime } | undefined;
   #staying: StayingCopies | undefined;
   /** The nodes that were leaving when the last plan was made. */
   #leaving: readonly string[] = [];
-  /** Keys of starts by standing orders. The same record answers a plan that has asked for the start as well. */
-  readonly #startedAlone = new Set<string>();
 
   constructor(origin: string, publish: (entry: TimelineEntry) => void) {
     this.timeline = new Timeline(origin);
@@ -68,7 +65,6 @@ export class IncidentRecorder {
       this.#publish(own ?? this.timeline.seen(wall, "note", fact, { node }));
       return;
     }
-    this.#detectedAt = wall;
     const heard = Math.round(wall - Math.max(0, now - lost.lastHeard));
     this.#publish(this.timeline.seen(heard, "fault", { code: "LAST_HEARTBEAT", node }, { node }));
     const fact = { code: "NODE_LOST", node, reason, ...(graceMs > 0 && { graceMs }) } as const;
@@ -146,24 +142,8 @@ export class IncidentRecorder {
     this.#publish(this.timeline.step(wall, "decision", fact));
   }
 
-  /** The result of a start by a standing order. It may have ended before this node was DC. */
-  startedAlone(
-    result: OperationResult,
-    { lost, agoMs, tookMs }: StandingCause,
-    wall: WallTime,
-  ): void {
-    const { resource, node, key } = result;
-    const at = Math.min(wall, Math.max(this.#detectedAt, wall - agoMs));
-    this.#recordRelease(at);
-    const fact = { code: "STANDING_ORDER", resource, node, lost } as const;
-    this.#publish(this.timeline.step(at, "decision", fact, { node, resource }));
-    this.result(result, Math.min(wall, at + tookMs));
-    this.#startedAlone.add(key);
-  }
-
   result(result: OperationResult, wall: WallTime): void {
     const { record, resource, node, refused } = result;
-    if (this.#startedAlone.has(record.transitionKey ?? "")) return;
     // The order was superseded and never ran, so the result says nothing about the resource.
     if (refused !== undefined && refused !== "queue-full") return;
     if (record.status === STATUS_CANCELLED) return;
@@ -225,14 +205,6 @@ export class IncidentRecorder {
   settled(wall: WallTime, left: readonly Undone[], outages: readonly RecordedOutage[] = []): void {
     this.#decided = undefined;
     this.#staying = undefined;
-    this.#startedAlone.clear();
     for (const entry of this.timeline.stable(wall, left, outages)) this.#publish(entry);
   }
-}
-
-/** The cause and timing of a start under a standing order. */
-export interface StandingCause {
-  readonly lost: string;
-  readonly agoMs: Millis;
-  readonly tookMs: Millis;
 }

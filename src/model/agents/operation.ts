@@ -38,8 +38,6 @@ export interface OperationRequest {
   readonly isRetry?: boolean;
   /** This agent has never run anywhere with these parameters, so a failed stop blocks instead of fencing. */
   readonly isUntried?: true;
-  /** For a standing order: the node whose loss triggers it. */
-  readonly standingFor?: string;
 }
 
 /** The outcome of one agent run. */

@@ -108,7 +108,7 @@ export interface LastRun {
   readonly rc: number;
   readonly status: number;
   readonly failed: boolean;
-  /** The lost node whose standing order caused this run. */
+  /** Only from release 0.4: the lost node whose standing order caused this run. */
   readonly standingFor?: string;
   /** When it ended, seconds since the epoch. */
   readonly at: number;

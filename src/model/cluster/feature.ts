@@ -1,6 +1,7 @@
 /**
  * The capabilities added since the first release. Each node reports its own to the DC. Release 0.4 has all of them,
- * and refuses the corresponding requests and settings while a member lacks one.
+ * and refuses the corresponding requests and settings while a member lacks one. It also has `standing` and
+ * `standing-checked`. They must not be listed here, or its DC would issue standing orders.
  *
  * - `fail`: mark a resource as failed.
  * - `trace`: trace agents.
@@ -12,8 +13,6 @@
  * - `drill`: isolate itself temporarily, store drill results, and read a definition with drills.
  * - `requires`: read a resource with `requires` or `notify`.
  * - `service-weight`: read a service whose quorum is a weight.
- * - `standing`: hold standing orders, and ask which nodes hold any.
- * - `standing-checked`: recheck them before acting, and not act while a member hears the lost node.
  * - `grace-period`: read a definition with that property.
  * - `provider-address`: read and run a resource with that agent.
  * - `check-credentials`: read a server check with `credentials`.
@@ -47,8 +46,6 @@ export const FEATURES = [
   "drill",
   "requires",
   "service-weight",
-  "standing",
-  "standing-checked",
   "grace-period",
   "provider-address",
   "check-credentials",

@@ -291,7 +291,7 @@ export interface RunReport {
   /** In words: "not running", "timed out". */
   readonly result: string;
   readonly failed: boolean;
-  /** The lost node whose standing order caused this run. */
+  /** Only from release 0.4: the lost node whose standing order caused this run. */
   readonly standingFor?: string;
   /** When it ended. */
   readonly at: WallTime;

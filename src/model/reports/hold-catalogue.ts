@@ -77,11 +77,6 @@ export const HOLDS = {
     reason: "A new member's earlier report that it runs nothing is still valid.",
     waitsFor: ({ nodes }) => `the admission of ${nodes} to be committed`,
   },
-  STANDING_ORDERS: {
-    stage: "planning",
-    reason: "A member may start resources under standing orders, which the plan would not know of.",
-    waitsFor: ({ nodes }) => `${nodes} to give up standing orders`,
-  },
   NO_STATUS: {
     stage: "planning",
     reason: "Unknown is not stopped: a member that has not reported may run anything.",

@@ -49,6 +49,7 @@ export type TimelineFact =
   | ({ readonly code: "DECIDED"; readonly transition: number } & FirstChanges)
   /** A node started the resource after the loss of `lost`, on an order that the DC gave in advance. */
   | {
+      /** Only releases 0.2 to 0.4 record it. */
       readonly code: "STANDING_ORDER";
       readonly resource: string;
       readonly node: string;

@@ -8,6 +8,7 @@ const LOCK =
 
 /** Cluster options that have an exact equivalent under `defaults`. */
 export const MOVED_TO_DEFAULTS = {
+  "standing-orders": { kind: "boolean", hint: "remove it: the DC orders every start" },
   "is-managed-default": { section: "resource", name: "is-managed" },
   "default-resource-stickiness": { section: "resource", name: "resource-stickiness" },
   "default-action-timeout": { section: "operation", name: "timeout" },

@@ -15,12 +15,6 @@ export const PROPERTIES = {
     default: 4_000,
     meaning: "How long a node may be silent before fencing and recovery.",
   },
-  "standing-orders": {
-    ...LIVE,
-    kind: "boolean",
-    default: true,
-    meaning: "Without fencing, start quick resources without waiting for the DC.",
-  },
   "untrusted-node-policy": {
     ...LIVE,
     kind: ["warn", "move", "fence"],

@@ -12,7 +12,7 @@ export interface Case {
   readonly isSeparate?: boolean;
   /** Ours only: the daemon of another build. */
   readonly program?: string;
-  /** Ours only: more cluster properties, as in `standing-orders: false`. */
+  /** Ours only: more cluster properties, as in `grace-period: 0`. */
   readonly properties?: string | undefined;
   /** Ours only: the node that is cut off is the DC as well. */
   readonly losesDc?: boolean;

@@ -41,7 +41,7 @@ const { values } = parseArgs({
     separate: { type: "boolean", default: false },
     /** Release 0.4 too, as a second row. */
     earlier: { type: "boolean", default: false },
-    /** Another row for this build with these cluster properties, such as "standing-orders: false". */
+    /** Another row for this build with these cluster properties, such as "grace-period: 0". */
     properties: { type: "string" },
     /** Instead of all that: so many minutes without a fault on a busy machine. */
     "false-failover-minutes": { type: "string" },

@@ -151,7 +151,7 @@ function isSilence(entry: LabLogEntry): boolean {
 }
 
 interface Cut {
-  /** From when the first successor missed the node; Infinity: there was no standing order. */
+  /** From when the first successor missed the node until the first start has ended. */
   readonly firstStartMs: number;
   /** The same from the cut, so with the detection. */
   readonly takeoverMs: number;
@@ -176,14 +176,14 @@ async function cutOff(lab: Lab): Promise<Cut> {
   await sleep(2_000 + 4 * Number(values.interval) + 3 * Number(values.resources));
   const mainThreadMs = mainThreadRanMs(victim) - ranMs;
   lab.setCable(victim, true, 0);
-  const starts = logged(lab, "standing-order", cutAt);
-  const missedAt = Math.min(...starts.map((entry) => Number(entry["missedAt"])));
-  const startedAt = Math.min(...starts.map(({ time }) => Date.parse(time)));
+  const losses = logged(lab, "member-lost", cutAt).filter((entry) => entry["node"] === victim.name);
+  const missedAt = Math.min(...losses.map(({ time }) => Date.parse(time)));
+  const startedAt = cutAt + (startTimes(lab, cutAt)[0] ?? Number.POSITIVE_INFINITY);
   const stop = victim.logEntries().findLast((entry) => entry["operation"] === "stop");
   const lastStopMs = Date.parse(stop?.time ?? "") - cutAt;
   const held = holders.filter((name) => name === victim.name).length;
   return {
-    firstStartMs: starts.length > 0 ? startedAt - missedAt : Number.POSITIVE_INFINITY,
+    firstStartMs: startedAt - missedAt,
     takeoverMs: startedAt - cutAt,
     lastStartMs: startTimes(lab, cutAt)[held - 1] ?? Number.POSITIVE_INFINITY,
     hasFalseLoss: logged(lab, "member-lost", cutAt)
@@ -194,7 +194,7 @@ async function cutOff(lab: Lab): Promise<Cut> {
   };
 }
 
-/** A link that was cut twice counts as unsteady for a while. The end of that voids the standing orders. */
+/** A link that was cut twice counts as unsteady for a while. The end of that voids the precomputed plans. */
 function isSteady(report: StatusReport): boolean {
   return report.warnings.every(({ code }) => code !== "INTERFACE_FAULT");
 }
