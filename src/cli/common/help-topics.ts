@@ -63,6 +63,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "metrics",
     "guarantees",
     "measurements",
+    "architecture",
     "hacking",
     "checkers",
   ],
