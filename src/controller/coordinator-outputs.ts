@@ -4,10 +4,10 @@ import type { NodeMessage } from "./contracts/node-message.ts";
 import type { ThisNode } from "./contracts/this-node.ts";
 import { onSettled } from "./coordinator-duties.ts";
 import { recordLeave } from "./fencing/departures.ts";
-import { noteReleaseWait } from "./grace/grace-parts.ts";
 import type { NodeParts } from "./node-parts.ts";
 import type { Coordinator } from "./planning/coordinator.ts";
 import type { FailureRetries } from "./retries/failure-retries.ts";
+import { noteReleaseWait } from "./silence/grace-parts.ts";
 import { fenceForPlan } from "./wanted-fencings.ts";
 import { judgeSettled } from "./watch-health.ts";
 

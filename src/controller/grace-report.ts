@@ -5,9 +5,9 @@ import { TIMELINE_KEPT } from "../model/reports/timeline-retention.ts";
 import { nodeWords } from "../model/text/status-words.ts";
 import { quickness } from "../policy/quick-resources.ts";
 import { isDc } from "./contracts/node-facts.ts";
-import { isResponsibleFor } from "./grace/grace-parts.ts";
 import { isSpared, lostAt } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
+import { isResponsibleFor } from "./silence/grace-parts.ts";
 
 /** Status warns for an hour of an interruption that used this share of the grace period. */
 const CLOSE_SHARE = 0.75;

@@ -4,7 +4,7 @@ import type { Membership } from "../membership/membership.ts";
 import type { SplitArbitration } from "../membership/split-arbitration.ts";
 import { type ClusterStatus, JOINED } from "../model/cluster/cluster-status.ts";
 import { tieBreakerWords } from "../model/cluster/tie-breaker-finding.ts";
-import { holdWords, isDelaying } from "../model/reports/hold-catalogue.ts";
+import { type Hold, holdWords, isDelaying } from "../model/reports/hold-catalogue.ts";
 import type { Plan } from "../model/reports/plan.ts";
 import type {
   PendingOperation,
@@ -223,9 +223,13 @@ function transitionReport(parts: NodeParts): TransitionReport {
     total,
     running,
     waitingFor: (first && holdWords(first)) ?? null,
-    ...(first && { waitsFor: first }),
+    ...(first && { waitsFor: withoutResources(first) }),
     ...(holds.length > 0 && { holds }),
   };
+}
+
+function withoutResources({ resources: _, ...hold }: Hold): Hold {
+  return hold;
 }
 
 function warnings(parts: NodeParts, coordinatorName: string | undefined): StatusWarning[] {

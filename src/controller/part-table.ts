@@ -10,9 +10,6 @@ import { AddressTurns } from "./definition/moved-nodes.ts";
 import { OfflineSettings } from "./definition/offline-settings.ts";
 import { ExitSequence } from "./exit-sequence.ts";
 import { FencingOrder } from "./fencing/fencing-order.ts";
-import { GuardianHold } from "./grace/guardian-hold.ts";
-import { OwnGraceWatch } from "./grace/own-grace-watch.ts";
-import { SilentPeers } from "./grace/silent-peers.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { ServedShares } from "./peers/claim-delay.ts";
 import { DrillSchedule } from "./planning/drill-schedule.ts";
@@ -20,6 +17,9 @@ import { LossForesight } from "./planning/loss-foresight.ts";
 import { SiteMemory } from "./planning/site-memory.ts";
 import { WitnessDrain } from "./planning/witness-drain.ts";
 import { ChangeWatcher } from "./revert/change-watcher.ts";
+import { GuardianHold } from "./silence/guardian-hold.ts";
+import { OwnGraceWatch } from "./silence/own-grace-watch.ts";
+import { SilentPeers } from "./silence/silent-peers.ts";
 import { HealthWatch } from "./watch-health.ts";
 
 /** The machines that take a tick. */

@@ -6,7 +6,6 @@ import { storeFailed } from "./cib-changes.ts";
 import type { NodeInput } from "./contracts/node-io.ts";
 import { decodeMessage } from "./contracts/node-message.ts";
 import { reconcileMoved } from "./definition/moved-nodes.ts";
-import { isCutOff } from "./grace/grace-parts.ts";
 import { noteBootStarts } from "./host/boot-starts.ts";
 import { hostLoad } from "./host/node-load.ts";
 import { beginLeave } from "./leadership/clean-leave.ts";
@@ -14,6 +13,7 @@ import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { ownAttribute, withDefaultNode } from "./requests/attribute-requests.ts";
 import { readSetting, refuseOptionChange } from "./requests/setting-requests.ts";
+import { isCutOff } from "./silence/grace-parts.ts";
 import { peerEvent, peersLost } from "./view-changes.ts";
 
 /** Routes an input from the driver to the responsible part. */

@@ -10,11 +10,11 @@ import {
   proofOf,
   switchesPower,
 } from "../../fencing/device-use.ts";
+import type { FencerInput, ProbeAnswer } from "../../fencing/fence-types.ts";
 import type { FencingDevice } from "../../model/definition/definition.ts";
 import { configuredGraceMs } from "../../model/definition/grace-period.ts";
 import { isDc, type NodeFacts } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
-import type { DeviceQueries } from "../fencing/device-queries.ts";
 import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
 
@@ -26,7 +26,12 @@ interface PowerDevices {
     saidOn(device: string, target: string, incarnation: number): boolean;
   };
   readonly trust: { isDistrusted(device: string, target: string): boolean };
-  readonly queries: DeviceQueries;
+  readonly queries: {
+    probe(
+      question: Omit<Extract<FencerInput, { kind: "probe" }>, "kind">,
+      done: (output: { readonly answers: readonly ProbeAnswer[] }) => void,
+    ): void;
+  };
 }
 
 /** The pause between two questions to the same devices. */

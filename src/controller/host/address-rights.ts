@@ -3,8 +3,8 @@ import { propertyOf } from "../../model/definition/property-values.ts";
 import { resourcesNeedingQuorum } from "../../policy/address-resources.ts";
 import { quickness } from "../../policy/quick-resources.ts";
 import { isQuorate } from "../contracts/node-facts.ts";
-import type { GraceParts } from "../grace/grace-parts.ts";
 import { policyNow } from "../peers/effective-policy.ts";
+import type { GraceParts } from "../silence/grace-parts.ts";
 import type { AnnounceRight } from "./address-announcer.ts";
 import type { HostAddresses } from "./host-addresses.ts";
 

@@ -281,7 +281,7 @@ export interface TransitionReport {
   readonly running: readonly (PendingOperation & { readonly resource: string | null })[];
   /** `waitsFor` as text. */
   readonly waitingFor: string | null;
-  /** The first of the holds that suspend planning or delay a part of the plan. */
+  /** The first of the holds that suspend planning or delay a part of the plan, without its resources. */
   readonly waitsFor?: Hold;
   /** All holds in force. Absent if there are none, or the DC is older. */
   readonly holds?: readonly Hold[];

@@ -3,13 +3,13 @@ import type { Instant, Millis } from "../../core/units.ts";
 import { loggedFact } from "../../model/text/timeline-words.ts";
 import { isDc } from "../contracts/node-facts.ts";
 import type { Silence, ThisNode } from "../contracts/this-node.ts";
+import { releasedAt } from "../grace/grace.ts";
+import { isSpared, lostAt } from "../grace/silences.ts";
 import { isQuorateWithout } from "../planning/what-if-plans.ts";
-import { releasedAt } from "./grace.ts";
 import type { GraceParts } from "./grace-parts.ts";
 import { isResponsibleFor, noteReleaseWait } from "./grace-parts.ts";
-import { isSpared, lostAt } from "./silences.ts";
 
-/** Applies the rules of the grace period (`grace.ts`) to the peers: when they are lost, off, or flapping. */
+/** Applies the rules of the grace period (`grace/grace.ts`) to the peers: when they are lost, off, or flapping. */
 export class SilentPeers {
   readonly #parts: GraceParts;
   /** The silence that the membership has been told to tolerate. */

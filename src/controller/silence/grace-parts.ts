@@ -2,15 +2,15 @@ import { isDc } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { ClusterDefinition } from "../definition/cluster-definition.ts";
 import type { Fencing } from "../fencing/fencing.ts";
+import type { Grace } from "../grace/grace.ts";
+import { isSpared } from "../grace/silences.ts";
 import type { Leadership } from "../leadership/node-leadership.ts";
 import type { Peers } from "../peers/peers.ts";
 import { nodesStillReleasing } from "../peers/release-waits.ts";
 import { awaitsRestart } from "../peers/restart-grace.ts";
 import type { Planning } from "../planning/node-planning.ts";
-import type { Grace } from "./grace.ts";
-import { isSpared } from "./silences.ts";
 
-/** The state of the node that the rules of the grace period (`grace.ts`) read. */
+/** The state of the node that the rules of the grace period (`grace/grace.ts`) read. */
 export interface GraceParts {
   readonly node: ThisNode;
   readonly grace: Grace;
