@@ -120,7 +120,10 @@ export function awaitOther(
   restarts.awaited.set(name, { incarnation, until: node.now + wait });
 }
 
-/** Waits for a lost member that has already been heard in a later incarnation. */
+/**
+ * Waits for a lost member that has already been heard in a later incarnation. That does not shorten the wait for an
+ * announced restart: the new daemon may never join, and it relies on that wait when it keeps its resources.
+ */
 export function awaitReturn(
   node: NodeFacts,
   restarts: Restarts,
@@ -129,6 +132,8 @@ export function awaitReturn(
 ): void {
   const { advertIntervalMs } = node.definition.messaging;
   const wait = Math.max(RETURN_LEAST_MS, RETURN_INTERVALS * advertIntervalMs);
+  const known = restarts.awaited.get(name);
+  if (known?.incarnation === incarnation && known.until > node.now + wait) return;
   restarts.awaited.set(name, { incarnation, until: node.now + wait });
 }
 

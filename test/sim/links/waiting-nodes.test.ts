@@ -344,16 +344,17 @@ test("beside release 0.4, no node advertises seats or counts on a report", () =>
   expect(cluster.trace.lines().filter((line) => line.includes("waiting-outside"))).toEqual([]);
 });
 
-test.each([100, 1_000, 3_000])(
-  "without fencing, a server whose daemon returns deaf after %i ms has stopped before another starts",
-  (downMs) => {
-    const { cluster, hosts, owners } = linkScenario({ witness: "none", fencing: "none" });
-    const [dc, server, other] = hosts;
-    server.upgradeDaemon(downMs);
-    expect(cluster.runUntil(() => server.daemon === undefined, 2_000, 1)).toBe(true);
-    cluster.network.cutBetween([dc.name, other.name], [server.name], cluster.links);
-    const hasMoved = () => owners().some((name) => name !== server.name);
-    expect(cluster.runUntil(hasMoved, 20_000, 10)).toBe(true);
-    expect(owners()).not.toContain(server.name);
-  },
-);
+test("without fencing, a server that is cut off as its daemon returns has stopped before another starts", () => {
+  const site = linkScenario({ witness: "none", fencing: "none" });
+  const { cluster, owners } = site;
+  const [dc, server, other] = site.hosts;
+  server.upgradeDaemon(100);
+  // The DC has heard the new incarnation, which has heard nobody.
+  expect(cluster.runUntil(() => server.daemon === undefined, 2_000, 1)).toBe(true);
+  cluster.network.cutBetween([dc.name, other.name], [server.name], cluster.links);
+  expect(cluster.runUntil(() => site.membersOf(dc)?.length === 2, 500, 1)).toBe(true);
+  site.cut(server, [dc, other]);
+  const hasMoved = () => owners().some((name) => name !== server.name);
+  expect(cluster.runUntil(hasMoved, 20_000, 10)).toBe(true);
+  expect(owners()).not.toContain(server.name);
+});
