@@ -31,7 +31,8 @@ import { OrderExecutor } from "./state/order-executor.ts";
 import { ForcedTakeovers } from "./takeover/forced-takeovers.ts";
 
 /**
- * The parts of a node, each implemented in the subfolder of the same name.
+ * The parts and machines that others read, grouped by the subfolder that implements them. `part-table.ts` says in
+ * which order they run, and builds those that nothing else reads.
  *
  * Only the files in this folder know all parts: they route inputs to the parts and carry out their
  * outputs. A part sees `ThisNode` and the collaborators that are passed to it.

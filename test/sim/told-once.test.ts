@@ -92,7 +92,7 @@ test("a node that is lost", () => {
   const quorum = "info quorum: quorum: 2 of 3 votes, 2 needed: a majority";
   expect(told.map((line) => line.replace(/^(DC|node\d) /, ""))).toEqual([
     ...[lost, quorum, lost, quorum],
-    "TRANSITION",
+    "info plan: transition N (node1 lost): start r1 node2",
     "info operation-done: r1 started in N ms",
     "info settled: nothing is left to do",
   ]);

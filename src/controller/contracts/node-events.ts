@@ -11,7 +11,7 @@ export type NodeEvent =
 /**
  * The queue through which the parts of a node communicate.
  *
- * A part never steps another part's machine; it adds an event. `node.ts` processes the events in
+ * A part never steps another part's machine; it adds an event. `take-event.ts` processes the events in
  * order and carries out all outputs of a step before the next. A machine is therefore never
  * re-entered, and its last input is the newest. Events for the coordinator come last, so that it
  * decides with complete information.

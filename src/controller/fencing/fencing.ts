@@ -101,12 +101,7 @@ export class Fencing {
       isMember: (target) => node.members().has(target),
       isDistrusted: ({ device, target }) => this.trust.isDistrusted(device.name, target),
     });
-    /** The dependencies from outside, and the parts that exist so far. Each part takes those that it names. */
-    const known = (): this & FencingDeps & { status: typeof status } => ({
-      ...this,
-      ...deps,
-      status,
-    });
+    const { fencer, selfFence, ids } = this;
     this.agents = new FenceAgents(node, activeDefinition);
     this.open = new OpenFencings(node);
     this.failures = new FencingFailures(node, coordinator, this.open);
@@ -116,22 +111,29 @@ export class Fencing {
     this.manualTurns = new ManualTurns(node, this.turns);
     this.offTimes = new OffTimes(node);
     this.calls = new DeviceCalls(node);
-    this.delegated = new DelegatedCalls(node, () => this.ids.nextOwnRun());
+    this.delegated = new DelegatedCalls(node, () => ids.nextOwnRun());
     this.trust = new DeviceTrust(node);
     this.liveness = new Liveness(node);
-    this.queries = new DeviceQueries(known());
-    this.checks = new DeviceChecks(node, known());
     this.overlaps = new Overlaps(node);
-    this.returned = new ReturnedNodes(known());
-    this.departures = new Departures(known());
     this.fencedPeers = new FencedPeers(node, deps.membership);
-    this.stale = new StaleCopies(node, executor, this.selfFence, boot);
-    this.watchdog = new OwnWatchdog(known());
-    this.watchdogWaits = new WatchdogFencing(known());
-    this.unfencing = new NodeUnfencing(known());
-    this.reboots = new UnfinishedReboots(node, known());
-    this.requests = new ClusterFencing(known());
-    this.handover = new DcHandover(known());
+    this.stale = new StaleCopies(node, executor, selfFence, boot);
+    // The parts above are the common dependencies of those below.
+    const { agents, open, failures, results, offTimes, calls, trust, liveness, overlaps } = this;
+    const common = {
+      ...{ ...deps, status, fencer, selfFence, ids, agents, open, failures, results },
+      ...{ offTimes, calls, trust, liveness, overlaps },
+    };
+    this.queries = new DeviceQueries(common);
+    this.checks = new DeviceChecks(node, { agents, fencer, queries: this.queries });
+    this.returned = new ReturnedNodes(common);
+    this.departures = new Departures({ ...common, returned: this.returned });
+    this.watchdog = new OwnWatchdog({ ...common, stale: this.stale });
+    this.watchdogWaits = new WatchdogFencing(common);
+    this.unfencing = new NodeUnfencing(common);
+    this.reboots = new UnfinishedReboots(node, { open, results });
+    const { queries, checks, departures, unfencing } = this;
+    this.requests = new ClusterFencing({ ...common, checks, departures, unfencing });
+    this.handover = new DcHandover({ ...common, departures, queries });
   }
 
   /** Some request waits for its result, a result for its commit, or a node for its power. */

@@ -18,7 +18,7 @@ import type { Silence, ThisNode } from "../contracts/this-node.ts";
 import { type KnownFenceAgents, withAgentFacts } from "../settings/fencer-settings.ts";
 import { peerGraceMs } from "./grace-agreement.ts";
 
-/** The part of the fencing state that `PowerProof` uses. */
+/** The parts of fencing that `PowerProof` uses. */
 interface PowerDevices {
   readonly agents: KnownFenceAgents;
   readonly checks: {

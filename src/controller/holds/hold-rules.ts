@@ -1,3 +1,4 @@
+import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
@@ -76,4 +77,9 @@ export function holdActions(
 /** The functions of one stage with their codes, in order. */
 export function entriesOf<Key extends string, Value>(table: Record<Key, Value>): [Key, Value][] {
   return Object.entries(table) as [Key, Value][];
+}
+
+/** The next time at which one of the waits ends by itself. */
+export function nextEnd(now: Instant, waits: readonly (Wait | undefined)[]): Instant | undefined {
+  return earliest(waits.map((wait) => ((wait?.until ?? now) > now ? wait?.until : undefined)));
 }

@@ -1,4 +1,3 @@
-import { earliest } from "../../core/timers.ts";
 import type { Instant } from "../../core/units.ts";
 import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
@@ -8,7 +7,7 @@ import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { withoutHeld } from "./held-actions.ts";
 import type { HoldRules, Wait } from "./hold-rules.ts";
-import { entriesOf } from "./hold-rules.ts";
+import { entriesOf, nextEnd } from "./hold-rules.ts";
 import { type OrderPorts, WaitingOrders } from "./waiting-orders.ts";
 
 interface HoldPorts<Facts> extends Omit<OrderPorts<Facts>, "rules"> {
@@ -40,7 +39,6 @@ export class Holds<Facts> {
   readonly #isSettled: () => boolean;
   #held: readonly HeldActions[] = [];
   #wasSuspended = false;
-  #deadline: Instant | undefined;
 
   constructor(node: ThisNode, ports: HoldPorts<Facts>) {
     const { rules, facts, isSettled } = ports;
@@ -115,28 +113,32 @@ export class Holds<Facts> {
   }
 
   reconcile(): void {
-    const { by, events, now } = this.#node;
-    const isWaiting = by !== undefined && !this.#isSettled();
-    const suspending = isWaiting ? Object.values(this.#rules.planning) : [];
-    const waits = suspending.flatMap((rule) => rule(this.#facts) ?? []);
-    if (isWaiting && this.#wasSuspended && waits.length === 0)
+    const { events } = this.#node;
+    const isSuspended = this.#hasWork && this.suspendsPlanning;
+    if (this.#hasWork && this.#wasSuspended && !isSuspended)
       events.add("coordinator", { kind: "tick" });
-    this.#wasSuspended = waits.length > 0;
-    if (!isWaiting) this.#held = [];
-    for (const { code, plan, covered } of this.#held) {
+    this.#wasSuspended = isSuspended;
+    if (!this.#hasWork) this.#held = [];
+    const ended = this.#held.find(({ code, plan, covered }) => {
       const wait = this.#rules.actions[code](this.#facts, plan);
-      if (wait !== undefined && covered.every((action) => wait.covers(action))) {
-        waits.push(wait);
-        continue;
-      }
-      this.#held = [];
-      events.add("coordinator", { kind: "replan", reason: `the hold ${code} has ended` });
-      break;
-    }
-    this.#deadline = earliest(waits.map(({ until = now }) => (until > now ? until : undefined)));
+      return wait === undefined || !covered.every((action) => wait.covers(action));
+    });
+    if (ended === undefined) return;
+    this.#held = [];
+    events.add("coordinator", { kind: "replan", reason: `the hold ${ended.code} has ended` });
   }
 
   nextDeadline(): Instant | undefined {
-    return this.#deadline;
+    if (!this.#hasWork) return undefined;
+    const { planning, actions } = this.#rules;
+    return nextEnd(this.#node.now, [
+      ...Object.values(planning).map((rule) => rule(this.#facts)),
+      ...this.#held.map(({ code, plan }) => actions[code](this.#facts, plan)),
+    ]);
+  }
+
+  /** This node is the coordinator, and the cluster has not settled. */
+  get #hasWork(): boolean {
+    return this.#node.by !== undefined && !this.#isSettled();
   }
 }

@@ -1,10 +1,11 @@
+import type { Instant } from "../../core/units.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { Hold, HoldCodesOf } from "../../model/reports/hold-catalogue.ts";
 import type { NodeMessage, NodeOrder } from "../contracts/node-message.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { OrderExecutor } from "../state/order-executor.ts";
 import type { HoldRules, OrderWait } from "./hold-rules.ts";
-import { entriesOf } from "./hold-rules.ts";
+import { entriesOf, nextEnd } from "./hold-rules.ts";
 
 type OrderMessage = Extract<NodeMessage, { t: "order" }>;
 
@@ -74,6 +75,12 @@ export class WaitingOrders<Facts> {
     if (text !== this.#told && executor.coordinator !== undefined)
       this.#node.send(executor.coordinator, { t: "holds", holds });
     this.#told = text;
+  }
+
+  nextDeadline(): Instant | undefined {
+    const { rules, facts } = this.#ports;
+    const waits = this.#waiting.map(({ code, message }) => rules[code](facts, message.order));
+    return nextEnd(this.#node.now, waits);
   }
 
   #valid(): WaitingOrder[] {

@@ -8,7 +8,6 @@ const LOCK =
 
 /** Cluster options that have an exact equivalent under `defaults`. */
 export const MOVED_TO_DEFAULTS = {
-  "standing-orders": { kind: "boolean", hint: "remove it: the DC orders every start" },
   "is-managed-default": { section: "resource", name: "is-managed" },
   "default-resource-stickiness": { section: "resource", name: "resource-stickiness" },
   "default-action-timeout": { section: "operation", name: "timeout" },
@@ -19,6 +18,7 @@ export const IGNORED_PROPERTIES: Readonly<Record<string, IgnoredOption>> = {
   "dc-version": { kind: "text", hint: BOOKKEEPING },
   "cluster-infrastructure": { kind: "text", hint: BOOKKEEPING },
   "last-lrm-refresh": { kind: "text", hint: BOOKKEEPING },
+  "standing-orders": { kind: "boolean", hint: "remove it: the DC orders every start" },
   "is-managed-default": { kind: "boolean", hint: movedHint("is-managed-default") },
   "default-resource-stickiness": { kind: "score", hint: movedHint("default-resource-stickiness") },
   "default-action-timeout": { kind: "duration", hint: movedHint("default-action-timeout") },
