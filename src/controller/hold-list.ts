@@ -10,6 +10,7 @@ import { activates } from "./fencing/overlaps.ts";
 import { type HoldRules, holdActions, waitFor } from "./holds/hold-rules.ts";
 import { shutdownsWait } from "./leadership/wind-down.ts";
 import type { NodeParts } from "./node-parts.ts";
+import { quorumWait } from "./peers/lost-quorum.ts";
 import { nodesStillReleasing } from "./peers/release-waits.ts";
 import { reunionWait } from "./peers/short-reunions.ts";
 import { earlierStopsWait } from "./planning/early-returns.ts";
@@ -37,6 +38,7 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
     TIE_BREAKER: ({ node, peers }) =>
       peers.arbitration.isDeciding() ? { nodes: node.view?.quorum.missing ?? [] } : undefined,
     LOST_AGAIN: ({ node, peers }) => reunionWait(node, peers.reunions),
+    QUORUM_MAY_RETURN: ({ node, peers }) => quorumWait(node, peers.lostQuorum),
     RETURNING: ({ fencing }) => waitFor(fencing.departures.returningMembers()),
     ADMISSION: ({ admission }) => waitFor(admission.waiting.unrecorded()),
   },

@@ -55,6 +55,7 @@ function newView(parts: NodeParts, view: View): void {
   const before = node.view;
   peers.view = view;
   parts.grace.viewed(node, before, view);
+  peers.lostQuorum.viewed(node.now, view.quorum.quorate);
   node.incidents.timeline.lacksQuorum = !view.quorum.quorate;
   // From now on this node may run resources, so it must react to a loss of quorum at once.
   if (view.quorum.quorate && view.peers.length > 0) {

@@ -48,6 +48,7 @@ export const PART_TABLE: readonly Row[] = [
   // Waits expire before the coordinator plans.
   ({ peers }) => peers.releaseWaits,
   ({ peers }) => peers.reunions,
+  ({ peers }) => peers.lostQuorum,
   ({ peers }) => peers.cutOff,
   ({ node }, { timeZone }) => new DrillSchedule(node, timeZone),
   machine("coordinator", ({ planning }) => [planning.coordinator]),

@@ -11,6 +11,7 @@ import { AdvertWriter } from "./advert-writer.ts";
 import { Advertiser } from "./advertiser.ts";
 import { CutOff } from "./cut-off.ts";
 import { LinkTable } from "./link-table.ts";
+import { LostQuorum } from "./lost-quorum.ts";
 import { LastContacts } from "./node-contact.ts";
 import { Trust } from "./node-trust.ts";
 import { OwnReport } from "./own-report.ts";
@@ -48,6 +49,7 @@ export class Peers {
   readonly restarts = new Restarts();
   readonly releaseWaits: ReleaseWaits;
   readonly reunions: ShortReunions;
+  readonly lostQuorum: LostQuorum;
   readonly cutOff: CutOff;
   readonly ownReport = new OwnReport();
   readonly trust: Trust;
@@ -73,6 +75,7 @@ export class Peers {
     this.versions = new PeerVersions(node);
     this.advertiser = new Advertiser(node, executor, this.advert, this.ownReport);
     this.reunions = new ShortReunions(node);
+    this.lostQuorum = new LostQuorum(node);
     this.cutOff = new CutOff(node);
     this.trust = new Trust(node, executor, coordinator.status);
   }

@@ -16,8 +16,8 @@ const DECIDED_WITHIN_INTERVALS = 20;
  * advertisement interval apart, so the side that must stop may notice up to one interval later than
  * the surviving side. It is the later one in two splits out of three.
  *
- * 1. After a loss, the surviving side plans nothing for one interval, plus a margin of half an
- *    interval (`release-delay.ts`). The election and the collection of statuses overlap
+ * 1. After a loss, the surviving side plans nothing for one interval, plus the time that the lost
+ *    node waits for quorum (`lost-quorum.ts`). The election and the collection of statuses overlap
  *    with this wait. If a tie-breaker chose this side, the other side's timeout for its answer is
  *    added.
  * 2. Two nodes that cannot hear each other may both share a view with a third. Until the membership

@@ -39,8 +39,8 @@ function instancesOf(resource: ResourceDefinition, definition: Definition): numb
   }
 }
 
-/** A margin. A node of release 0.4 that has no grace period in force waits this long for a lost quorum. */
-const UNFENCED_INTERVALS = 1 / 2;
+/** Without fencing, a node waits this many intervals for a lost quorum (`lost-quorum.ts`). */
+export const UNFENCED_INTERVALS = 1 / 2;
 
 /** The time from detecting a loss until the lost node has begun to release its resources. */
 export function releaseDelayMs(definition: Definition): Millis {

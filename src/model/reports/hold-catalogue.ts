@@ -67,6 +67,11 @@ export const HOLDS = {
     waitsFor: ({ nodes, left }) =>
       `${nodes} to return, for up to ${left}, since it was lost again at once`,
   },
+  QUORUM_MAY_RETURN: {
+    stage: "planning",
+    reason: "Quorum was lost a moment ago, and may return before resources must stop.",
+    waitsFor: ({ left }) => `quorum to return, for up to ${left}`,
+  },
   RETURNING: {
     stage: "planning",
     reason: "A member is still recorded as away. If it were lost again, it would count as off.",
