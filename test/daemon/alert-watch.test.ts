@@ -3,8 +3,8 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { keptNote } from "../../src/controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
+import { keptNote } from "../../src/controller/contracts/surplus-copies.ts";
 import { note } from "../../src/core/note.ts";
 import {
   type AlertEvent,

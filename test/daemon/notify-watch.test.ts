@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
-import { keptNote } from "../../src/controller/contracts/surplus-copies.ts";
 import type { NodeInput, NodeOutput } from "../../src/controller/contracts/node-io.ts";
+import { keptNote } from "../../src/controller/contracts/surplus-copies.ts";
 import { note } from "../../src/core/note.ts";
 import type { WatchedNode } from "../../src/daemon/alerts/alert-watch.ts";
 import { NotifyWatch } from "../../src/daemon/alerts/notify-watch.ts";
