@@ -118,10 +118,14 @@ type Outages = (wanted: Case) => Promise<number[]>;
 
 /** Measures each variant and the peer, and adds a row for each variant. */
 async function compare(name: string, wanted: Case, ours: Outages, theirs: Outages): Promise<void> {
-  const peer = hasPeer ? summarize(await theirs(wanted)) : undefined;
+  const measured = [];
   for (const [suffix, variant] of variants) {
     const stolen = countStolen();
     const own = summarize(await ours({ ...wanted, ...variant }));
+    measured.push({ suffix, own, stolen: stolen() });
+  }
+  const peer = hasPeer ? summarize(await theirs(wanted)) : undefined;
+  for (const { suffix, own, stolen } of measured) {
     const row = [
       name + suffix,
       String(wanted.nodes),
@@ -129,7 +133,7 @@ async function compare(name: string, wanted: Case, ours: Outages, theirs: Outage
       own.text,
       peer?.text ?? "not run",
       peer === undefined ? "-" : (own.median / peer.median).toFixed(2),
-      stolen(),
+      stolen,
     ];
     rows.push(row);
     process.stdout.write(`${row.join("  |  ")}\n`);
