@@ -124,8 +124,11 @@ export function fenceForQuorum(parts: NodeParts): void {
     ) {
       continue;
     }
+    // Release 0.4 ignores inherited priorities, so both nodes could find that they serve more.
+    const mayGoFirst = peers.versions.seatSupport() !== "lacking";
     const turn =
-      committedTurn(node) ?? localTurn(definition, executor.leftActive(), node.self, targets);
+      committedTurn(node) ??
+      localTurn(definition, executor.leftActive(), node.self, targets, mayGoFirst);
     const leastMs = Math.max(
       fencing.failures.backOff({ target, operation: "off" }),
       fencing.delays.listening(),

@@ -6,7 +6,7 @@ import type { HoldCodesOf } from "../../model/reports/hold-catalogue.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import type { NodeOrder } from "../contracts/node-message.ts";
 
-/** What a hold waits for. The function of a hold returns undefined while there is nothing to wait for. */
+/** The nodes and the deadline of a hold. The function of a hold returns undefined while there is nothing to wait for. */
 export interface Wait {
   readonly nodes: readonly string[];
   /** When the wait ends by itself. */

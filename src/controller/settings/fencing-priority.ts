@@ -40,18 +40,20 @@ export function compareShares(a: Share, b: Share): number {
 /**
  * The turn that this node derives from its own resources, if none is committed. The node with the greater share
  * goes first. Stopped resources can leave both with the smaller share, so the last by name waits longer.
+ * Without `mayGoFirst`, the turn differs from every one that the other node can derive.
  */
 export function localTurn(
   definition: Definition,
   active: readonly { readonly resource: string; readonly role: string }[],
   self: string,
   others: readonly string[],
+  mayGoFirst = true,
 ): Turn {
   const { here, rest } = sharesOf(definition, active);
   const order = compareShares(here, rest);
   const isFirst = others.every((other) => self < other);
   const isTie = order === 0;
-  if (order > 0 || (isTie && isFirst)) return { position: 0, isTie };
+  if (mayGoFirst && (order > 0 || (isTie && isFirst))) return { position: 0, isTie };
   return { position: isFirst ? 1 : 2, isTie };
 }
 

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/units.ts";
 
-/** A reason why the cluster does not do, for now, what the definition asks for. */
+/** A reason why the cluster delays what the definition asks for. */
 export interface Hold {
   readonly code: HoldCode;
   /** The nodes that it waits for. */
@@ -184,7 +184,7 @@ export type HoldCodesOf<Stage extends HoldStage> = {
   [Code in HoldCode]: (typeof HOLDS)[Code]["stage"] extends Stage ? Code : never;
 }[HoldCode];
 
-/** What a hold waits for; undefined for the code of a later release. */
+/** Describes the wait of a hold; undefined for the code of a later release. */
 export function holdWords({ code, nodes, leftMs = 0 }: Hold): string | undefined {
   if (!Object.hasOwn(HOLDS, code)) return undefined;
   const left = `${Math.ceil(leftMs / 1_000)} s`;
