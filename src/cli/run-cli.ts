@@ -1,4 +1,5 @@
 import { CommanderError } from "commander";
+import { oneLine, splitList } from "../core/listed-text.ts";
 import type { Diagnostic } from "../model/definition/diagnostic.ts";
 import { createPaint, plain } from "../views/format/paint.ts";
 import { purposeOf } from "./command-purpose.ts";
@@ -65,17 +66,17 @@ function makeContext(host: CliProcess, globals: GlobalOptions): CliContext {
 function printError(context: CliContext, error: ShownError): void {
   if (context.json) {
     const { exit: _exit, ...rest } = error;
-    printJson(context, { error: rest });
+    printJson(context, { error: { ...rest, message: oneLine(rest.message) } });
     return;
   }
   const { paint } = context;
-  context.err(
-    `${paint("red", "error:")} ${shown(error.message)} ${paint("dim", `[${error.code}]`)}\n`,
-  );
+  const { headline, items } = splitList(error.message);
+  context.err(`${paint("red", "error:")} ${shown(headline)} ${paint("dim", `[${error.code}]`)}\n`);
+  for (const item of items) context.err(`  - ${shown(item)}\n`);
   for (const diagnostic of diagnosticsIn(error.details)) {
     const { at } = diagnostic;
     const place = at === undefined ? "" : `line ${at.line}, column ${at.column}: `;
-    context.err(`  ${place}${shown(diagnostic.message)}\n`);
+    context.err(`  ${place}${shown(diagnostic.message).replaceAll("\n", "\n      ")}\n`);
     if (diagnostic.hint !== undefined) context.err(`      ${shown(diagnostic.hint)}\n`);
   }
   if (error.hint !== undefined) context.err(`${paint("cyan", `→ ${shown(error.hint)}`)}\n`);

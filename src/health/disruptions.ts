@@ -1,3 +1,4 @@
+import { oneLine } from "../core/listed-text.ts";
 import { hasQuorum } from "../model/reports/service-report.ts";
 import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
 import type { Undone } from "../model/reports/timeline-fact.ts";
@@ -58,8 +59,9 @@ export function stillDown(name: string, report: StatusReport): Undone | undefine
 }
 
 function disruptionsOf(problem: Problem, resources: readonly string[] | undefined): Disruption[] {
-  const { code, text, resource: service } = problem;
-  const general = { code: "PROBLEM", problem: code, text: text.slice(0, TEXT_MAX) } as const;
+  const { code, resource: service } = problem;
+  const text = oneLine(problem.text).slice(0, TEXT_MAX);
+  const general = { code: "PROBLEM", problem: code, text } as const;
   if (resources === undefined) {
     if (service === undefined) return [{ name: "the cluster", problem, undone: general }];
     return [

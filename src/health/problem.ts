@@ -9,6 +9,7 @@ export interface Problem {
   readonly code: string;
   readonly severity: Severity;
   readonly impact: Impact;
+  /** A headline, which a list may follow; see `core/listed-text.ts`. */
   readonly text: string;
   readonly help?: string;
   readonly node?: string;

@@ -1,3 +1,4 @@
+import { oneLine } from "../core/listed-text.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
 import { clusterProblems, failoverProblems } from "./cluster-problems.ts";
 import { fencingProblems } from "./fencing-problems.ts";
@@ -62,7 +63,8 @@ export interface JudgedStatus extends StatusReport {
 export function withVerdict(report: StatusReport): JudgedStatus {
   const found = findProblems(report);
   const problems = found.map((each) => {
-    const { code, severity, impact, text: message, help: remedy = null, node = null } = each;
+    const { code, severity, impact, text, help: remedy = null, node = null } = each;
+    const message = oneLine(text);
     return { code, severity, impact, message, remedy, resources: resourcesOf(each), node };
   });
   return { ...report, healthy: isHealthy(found), problems };

@@ -1,3 +1,4 @@
+import { oneLine } from "../core/listed-text.ts";
 import type { StatusWarning } from "../model/reports/status-report.ts";
 import type { ProblemCode, ValuesOf } from "./catalogue/catalogue.ts";
 import { entryOf } from "./catalogue/catalogue.ts";
@@ -10,7 +11,7 @@ export function warning<Code extends ProblemCode>(
   about: Partial<Pick<StatusWarning, "node" | "resource" | "severity">> = {},
 ): StatusWarning {
   const { severity, text, help = null } = problem(code, values);
-  return { code, severity, message: text, hint: help, ...about, values };
+  return { code, severity, message: oneLine(text), hint: help, ...about, values };
 }
 
 /** Returns this release's text for a warning, or the sender's text if the code is unknown. */

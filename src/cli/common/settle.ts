@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { oneLine } from "../../core/listed-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import { transitionWait } from "../../health/cluster-problems.ts";
@@ -50,7 +51,7 @@ async function notSettled(client: ControlClient, timeoutMs: Millis): Promise<Cli
   const waiting = transitionWait(report.transition) ?? [];
   const worst = findProblems(report)
     .filter((each) => each.severity === "error")
-    .map((each) => each.text);
+    .map((each) => oneLine(each.text));
   const why = [running, waiting, worst].flat().slice(0, 3).join("; ");
   const hint = "it continues in the background: follow it with paceline status --watch";
   return new CliError("TIMED_OUT", why === "" ? message : `${message}: ${why}`, hint);

@@ -17,6 +17,7 @@ import { failureResult } from "../../model/text/operation-words.ts";
 import { overrideRemoval } from "../../model/text/override-words.ts";
 import { placementWords } from "../../model/text/placement-words.ts";
 import { blockedWords, heldBackText } from "../../model/text/status-words.ts";
+import { listLines } from "../format/list-lines.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { overrideText } from "../status/failures-and-overrides.ts";
 import { changesView } from "./changes-view.ts";
@@ -68,7 +69,7 @@ function fencingLines({ report, status }: Explained, paint: Paint): string[] {
     heldBackText(status.fencing) ?? [],
     failed.map((each) => warningText(each).message),
   ].flat();
-  return said.map((text) => `  ${paint("red", plain(text))}`);
+  return said.flatMap((text) => listLines(text, "  ", "    ")).map((line) => paint("red", line));
 }
 
 function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): string[] {

@@ -1,5 +1,6 @@
 import { findProblems } from "../../health/problems.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { listLines } from "../format/list-lines.ts";
 import { type Paint, plain } from "../format/paint.ts";
 import { replicationNotes } from "../status/replication-text.ts";
 
@@ -30,7 +31,7 @@ export function promotionLines(
       ...problems
         .filter((each) => each.code === "AGENT_MESSAGE" && each.rows?.includes(row))
         .flatMap(({ text, help = "" }) => [
-          `    ${plain(text)}`,
+          ...listLines(text, "    ", "      "),
           `    ${paint("cyan", `→ ${plain(help)}`)}`,
         ]),
     ]);

@@ -10,6 +10,7 @@ import { isServing } from "../../model/reports/serving-instances.ts";
 import type { NodeReport, NodeState, StatusReport } from "../../model/reports/status-report.ts";
 import { nodeLossWords } from "../../model/text/loss-words.ts";
 import { columns } from "../format/columns.ts";
+import { listLines } from "../format/list-lines.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
 import { failureRows, overrideRows, traceRows } from "./failures-and-overrides.ts";
 import { isStoppedOnPurpose, isUnconfirmed, resourceLines } from "./resource-view.ts";
@@ -134,10 +135,10 @@ function problemLines(
     .filter((each) => each.severity === from || each.severity === to)
     .flatMap((each) => {
       const mark = MARKS[each.severity];
-      const head = `  ${paint(mark.style, mark.sign)} ${plain(each.text)}`;
+      const lines = listLines(each.text, `  ${paint(mark.style, mark.sign)} `, "      ");
       return each.help === undefined
-        ? [head]
-        : [head, `      ${paint("cyan", `→ ${plain(each.help)}`)}`];
+        ? lines
+        : [...lines, `      ${paint("cyan", `→ ${plain(each.help)}`)}`];
     });
 }
 
