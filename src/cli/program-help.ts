@@ -2,8 +2,10 @@ import type { Command } from "commander";
 import { createPaint } from "../views/format/paint.ts";
 import { wordWrap } from "../views/format/word-wrap.ts";
 import { usageError } from "./common/cli-error.ts";
+import { commandOf } from "./common/command-lookup.ts";
 import type { ProgramHost } from "./common/command-maker.ts";
 import { TOPIC_GROUPS, topicText } from "./common/help-topics.ts";
+import { misplacedCommand } from "./foreign/misplaced-command.ts";
 
 /** `paceline help resource migrate` (commander's own goes one level deep only), `paceline help quorum`. */
 export function addHelpCommand(program: Command, { host }: ProgramHost): void {
@@ -22,7 +24,10 @@ export function addHelpCommand(program: Command, { host }: ProgramHost): void {
       const text = words.length === 1 && (await topicText(words[0]!, createPaint(isColored)));
       if (!text) {
         const kind = words.length === 1 ? "command or page" : "command";
-        throw usageError(`there is no ${kind} ${words.join(" ")}`, "paceline help lists them");
+        throw (
+          misplacedCommand(program, words, "paceline help") ??
+          usageError(`there is no ${kind} ${words.join(" ")}`, "paceline help lists them")
+        );
       }
       host.out(text);
     });
@@ -35,12 +40,4 @@ export function topicList(): string {
     ...wordWrap(topics.join(", "), 74).map((line) => `    ${line}`),
   ]);
   return `Pages of the manual (paceline help PAGE):\n${lines.join("\n")}`;
-}
-
-function commandOf(program: Command, words: readonly string[]): Command | undefined {
-  let found: Command | undefined = program;
-  for (const word of words) {
-    found = found?.commands.find((each) => each.name() === word || each.aliases().includes(word));
-  }
-  return found;
 }

@@ -11,6 +11,7 @@ import { addDrbdCommands } from "./drbd/program-drbd.ts";
 import { addDrillCommand } from "./drill/program-drill.ts";
 import { addEditCommands } from "./edit/program-edit.ts";
 import { addFenceCommands } from "./fence/program-fence.ts";
+import { groupHelp } from "./grouped-help.ts";
 import { addImportCommands } from "./import/program-import.ts";
 import { addNodeCommands } from "./node/program-node.ts";
 import { addHelpCommand, topicList } from "./program-help.ts";
@@ -54,5 +55,6 @@ export function buildProgram(programHost: ProgramHost): Command {
   addAdoptCommand(program, maker);
   addSetupCommands(program, maker);
   addHelpCommand(program, programHost);
+  groupHelp(program);
   return program;
 }

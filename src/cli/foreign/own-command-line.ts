@@ -1,6 +1,9 @@
 import type { Command } from "commander";
+import { readableShellWord } from "../../core/shell-word.ts";
 import { usageError } from "../common/cli-error.ts";
+import { commandPath } from "../common/command-lookup.ts";
 import { equivalentOf } from "./command-equivalents.ts";
+import { misplacedCommand } from "./misplaced-command.ts";
 
 /** Spellings of pcs and crmsh that mean the same as a command of ours. The match is replaced. */
 const SYNONYMS: readonly (readonly [RegExp, string])[] = [
@@ -38,6 +41,9 @@ export function ownCommandLine(program: Command, typed: readonly string[]): read
   const lacking = equivalentOf(args.map(token).join(" "));
   if (lacking !== undefined)
     throw usageError(`"${lacking.name}" is not a command of paceline in this form`, lacking.advice);
+  const start = ["paceline", ...globals, ...batch].map(readableShellWord).join(" ");
+  const misplaced = misplacedCommand(program, args, start);
+  if (misplaced !== undefined) throw misplaced;
   if (batch.length === 0) return [...globals, ...args];
   const path = commandPath(program, args);
   if (!path.at(-1)?.options.some(({ short }) => short === "-f")) {
@@ -76,11 +82,6 @@ function splitOptions(
     else found.args.push(rest.shift()!);
   }
   return found;
-}
-
-function commandPath(parent: Command, [arg = "", ...rest]: readonly string[]): Command[] {
-  const found = parent.commands.find((each) => each.name() === arg || each.aliases().includes(arg));
-  return found === undefined ? [] : [found, ...commandPath(found, rest)];
 }
 
 /** Keeps an argument with spaces from matching as several. */
