@@ -59,7 +59,9 @@ test("notify scripts run as they are, without the user that they had", () => {
   }) as [string, string];
   const text = imported([a], ADDRESSES);
   expect(text).toContain("notify: { master: /etc/up.sh WEB, fault: /etc/fault.sh } }");
-  expect(text).toMatch(/^# - notify_master \(.*a\.conf:6\) runs as root, not as nobody$/m);
+  expect(text).toMatch(
+    /^# - notify_master \(.*a\.conf:6\) runs as root here; keepalived ran it as the user nobody$/m,
+  );
   expect(imported([b], ADDRESSES)).toContain("notify: /etc/n.sh }");
 });
 
@@ -186,8 +188,18 @@ test("a script that may stop keepalived has to fail instead", () => {
   const text = instance(100, "track_script {\n up\n }");
   const conf = file("a.conf", `vrrp_script up {\n script "/etc/check.sh 80"\n }${text}`);
   expect(imported([`a=${conf}`], ADDRESS)).toContain(
-    "# - script (a.conf:2) must end with exit 1 where it stops keepalived to move the address",
+    "# - script (a.conf:2) names a file that the import did not read: if that script stops keepalived to move the address, make it exit with 1 instead",
   );
+});
+
+test.each([
+  ['"/etc/up.sh" ;', '";"'],
+  ["/etc/up.sh --state master", '"--state master"'],
+  ["/etc/up.sh 10.0.0.1", '"10.0.0.1"'],
+])("text after a notify script is not called a user: %s", (rest, quoted) => {
+  const text = imported([`a=${file("a.conf", instance(100, `notify_master ${rest}`))}`], ADDRESS);
+  expect(text).toContain(`runs without ${quoted}: keepalived expects a user name after the script`);
+  expect(text).not.toContain("as the user");
 });
 
 test("of several notify scripts for a state keepalived runs the first", () => {

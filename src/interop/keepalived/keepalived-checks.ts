@@ -109,7 +109,8 @@ function scriptSettings(
 }
 
 /** Many scripts stop keepalived in order to release the address. */
-const STOPS_KEEPALIVED = "must end with exit 1 where it stops keepalived to move the address";
+const STOPS_KEEPALIVED =
+  "names a file that the import did not read: if that script stops keepalived to move the address, make it exit with 1 instead";
 
 /**
  * Reads tracking lists such as `track_script { check weight 5 }`. Skips the instance's own

@@ -203,6 +203,13 @@ const NOTIFY_WORDS: Readonly<Record<keyof Notify["commands"], string>> = {
   any: "notify",
 };
 
+/** Describes the words that follow a script. */
+function userRemark(words: readonly string[]): string {
+  if (/^[a-z_][\w.-]*$/i.test(words[0]!))
+    return `runs as root here; keepalived ran it as the user ${words[0]}`;
+  return `runs without "${words.join(" ")}": keepalived expects a user name after the script; to pass arguments, put them in quotes with the script`;
+}
+
 function notifyOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks): Notify {
   const commands = Object.entries(NOTIFY_WORDS).flatMap(([state, word]) => {
     const [first, ...others] = inner.filter(({ words }) => words[0] === word);
@@ -211,8 +218,8 @@ function notifyOf(inner: readonly KeepalivedBlock[], remarks: KeepalivedRemarks)
       remarks.leaveOut(each, "keepalived runs only the first one; a script can run several");
     }
     // Only the first word is the script, quoted if it has arguments; then come a user and a group (lib/notify.c).
-    const [, command = "", user = "root"] = first.words;
-    if (user !== "root") remarks.say(first, `runs as root, not as ${user}`);
+    const [, command = "", ...rest] = first.words;
+    if ((rest[0] ?? "root") !== "root") remarks.say(first, userRemark(rest));
     return [[state, command] as const];
   });
   return { commands: Object.fromEntries(commands), mails: switchOf(inner, "smtp_alert") };
