@@ -85,6 +85,14 @@ test.each([
   expect(resources.db.operations).toMatchObject([{ role: "Promoted" }, { role: "Unpromoted" }]);
 });
 
+test.each([
+  ["", { priority: 5 }, undefined],
+  [" --future", undefined, { priority: 5 }],
+])("meta after clone goes where pcs puts it: %j", async (flag, own, ofClone) => {
+  const { resources } = await convert(`pcs resource create a Dummy clone meta priority=5${flag}`);
+  expect([resources.a.meta, resources["a-clone"].meta]).toEqual([own, ofClone]);
+});
+
 test("nodes and fencing are converted", async () => {
   const script = `pcs host auth n1 n2 -u hacluster -p secret
 pcs cluster setup shop --start n1 addr=10.0.0.1 n2 addr=10.0.0.2

@@ -18,7 +18,7 @@ const VALUED = /^(f|u|p|group|before|after|name|node|transport|token|request-tim
 
 /** These affect only how pcs runs. */
 const WITHOUT_EFFECT =
-  /^(f|force|wait|debug|yes|future|start|enable|local|autocorrect|request-timeout|agent-validation|no-default-ops)$/;
+  /^(f|force|wait|debug|yes|start|enable|local|autocorrect|request-timeout|agent-validation|no-default-ops)$/;
 
 /** Separates options from words. pcs 0.9 writes the keywords `clone` and `master` as options. */
 export function readArguments(all: readonly string[], offset: number): PcsArguments {

@@ -19,7 +19,8 @@ export const createResource: EditCommand = (
 ) => {
   if (/^([\w.-]+=|$)/.test(agent))
     refuse(`the agent of ${id} is missing`, "paceline agent list shows the agents");
-  const words = readResourceWords(rest);
+  // The CLI always behaves like `pcs --future`.
+  const words = readResourceWords(rest, target.original !== undefined || options.has("future"));
   const { clone, operations } = words;
   const place: GroupPlace = { ...words.place, ...Object.fromEntries(options) };
   if (clone !== undefined && place.group !== undefined)

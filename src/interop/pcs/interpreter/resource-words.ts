@@ -15,15 +15,19 @@ export interface ResourceWords {
 
 const KEYWORD = /^(params|meta|utilization|op|clone|promotable|master|group|before|after|bundle)$/;
 
-/** Reads the arguments of `pcs resource create` and `update` (pcs(8)), and of crmsh's `primitive`. */
-export function readResourceWords(args: readonly string[]): ResourceWords {
+/**
+ * Reads the arguments of `pcs resource create` and `update` (pcs(8)), and of crmsh's `primitive`. A `meta` after
+ * `clone` belongs to the primitive, unless `isFuture`.
+ */
+export function readResourceWords(args: readonly string[], isFuture = true): ResourceWords {
   const read: ResourceWords = { params: {}, meta: {}, utilization: {}, operations: [], place: {} };
   const isKeyword = (arg: string, before?: string) =>
     KEYWORD.test(arg) && !/^(group|before|after)$/.test(before ?? "");
   for (const [keyword, ...rest] of splitAt(["", ...args], isKeyword)) {
     if (keyword === "bundle") refuse("bundles with a resource inside cannot run");
     if (keyword === "op") read.operations.push(...readOperations(rest));
-    else if (keyword === "meta") Object.assign((read.clone ?? read).meta, pairsOf(rest));
+    else if (keyword === "meta")
+      Object.assign(((isFuture && read.clone) || read).meta, pairsOf(rest));
     else if (keyword === "params" || keyword === "utilization")
       Object.assign(read[keyword], pairsOf(rest));
     else if (keyword === "group" || keyword === "before" || keyword === "after") {

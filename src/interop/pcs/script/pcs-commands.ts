@@ -16,7 +16,7 @@ const WITHOUT_EFFECT = [
 
 const DEFINING = /^pcs (resource|stonith|constraint|property|tag)\b/;
 
-const CONVERTED_OPTIONS = /^(group|before|after|disabled|name|node)$/;
+const CONVERTED_OPTIONS = /^(group|before|after|disabled|future|name|node)$/;
 
 const DEFAULT_OPERATIONS =
   "pcs adds operations from the agents' meta-data; here a missing monitor runs every 10s (60s without an OCF agent), and a default timeout overrides the agents' own";
@@ -68,9 +68,10 @@ function apply(
     state.builder[kind](offset, `${title} is left out: ${error.message}`);
     return;
   }
-  if (/^resource create .* (clone|promotable) (\S+ )*meta /.test(words.join(" "))) {
+  const hasLateMeta = /^resource create .* (clone|promotable) (\S+ )*meta /.test(words.join(" "));
+  if (hasLateMeta && !options.has("future")) {
     state.note(
-      `the last meta of ${words[2]} applies to its clone; before 0.12, pcs gave it to the primitive`,
+      `the last meta of ${words[2]} applies to the primitive, as in pcs; if it is meant for the clone, add --future to the command`,
     );
   }
   if (isConditional)
