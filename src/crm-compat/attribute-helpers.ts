@@ -2,8 +2,10 @@ import { parseDuration } from "../core/written-duration.ts";
 import { optionAttribute } from "../model/agents/agent-report.ts";
 import type { AttributeAnswer, AttributeScope } from "../model/reports/control.ts";
 import {
+  HELPER_EXIT,
   type Helper,
   type HelperContext,
+  HelperError,
   localNode,
   noSuch,
   unsupported,
@@ -68,6 +70,7 @@ async function attribute(
     ...optional("value", newValue(options)),
     ...optional("node", options.get("node")),
   });
+  if (action === "delete" && scope === "permanent") await requireDeleted(context, given);
   if (action === "update" || action === "delete") return 0;
   const known = (await configured(context, scope, given)) ?? given.value;
   const value = known ?? options.get("default");
@@ -75,6 +78,20 @@ async function attribute(
   const text = options.has("quiet") ? value : `scope=${PLACES[scope]}  name=${name} value=${value}`;
   context.out(`${text}\n`);
   return 0;
+}
+
+/** Deleting an agent's value uncovers the one in the definition. */
+async function requireDeleted(
+  context: HelperContext,
+  { name, node }: AttributeAnswer,
+): Promise<void> {
+  const request = { method: "attribute", action: "get", name, scope: "permanent" } as const;
+  const { value } = await context.ask({ ...request, ...optional("node", node ?? undefined) });
+  if (value === null) return;
+  throw new HelperError(
+    HELPER_EXIT.error,
+    `${name} is still set, because the definition has it; to remove it there: paceline node attribute ${node} ${name}=`,
+  );
 }
 
 /** The value to set, if an update is the last action given. */

@@ -60,6 +60,18 @@ test.each([
   expect((await imported("crm", CRM + text)).out).toMatch(expected);
 });
 
+test("an agent's attribute of a node stays out of the definition, unless a constraint reads it", async () => {
+  const text = `${CRM}node a attributes fs-data-status=LATEST master-fs=5 fs-site=x rack=r
+location l fs rule 5: fs-site eq x`;
+  const { out, err, exit } = await imported("crm", text, "--strict");
+  expect(out).toContain("attributes: { fs-site: x, rack: r }");
+  expect(err.match(/^loss: the attribute \S+ of a/gm)).toEqual([
+    "loss: the attribute fs-data-status=LATEST of a",
+    "loss: the attribute master-fs=5 of a",
+  ]);
+  expect(exit).toBe(1);
+});
+
 describe("losses", () => {
   test.each([
     ["crm", `${CRM}group g fs missing`, "line 4: missing of g is left out"],

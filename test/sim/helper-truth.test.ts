@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { parseDocument } from "yaml";
 import { helperAnswers } from "../../src/daemon/helper-answers.ts";
 import type { ControlReply } from "../../src/model/reports/control.ts";
 import { isolate } from "./grace-cluster.ts";
@@ -14,10 +15,10 @@ constraints:
 `;
 
 /** `run` gives the exit code and output of a helper command on node1. */
-function helpers() {
+function helpers(edit = (text: string) => text) {
   const properties = "fencing-enabled: false, fencing-action: off";
   const { cluster } = smallCluster(3, profileOf("calm", 3), (names) =>
-    smallDefinition(names, { properties, resources: RESOURCES, fencing: "" }),
+    edit(smallDefinition(names, { properties, resources: RESOURCES, fencing: "" })),
   );
   cluster.startAll();
   cluster.runFor(15_000);
@@ -52,6 +53,19 @@ test("queries answer from the definition", async () => {
   })) {
     expect(await run(line), line).toBe(expected);
   }
+});
+
+test("deleting an attribute fails if the definition still has it", async () => {
+  const { run } = helpers((text) => {
+    const written = parseDocument(text);
+    const addresses = [written.toJS().nodes.node1].flatMap((node) => node.addresses ?? node);
+    written.setIn(["nodes", "node1"], { addresses, attributes: { "db-data": "LATEST" } });
+    return written.toString();
+  });
+  expect(await run("crm_attribute -l forever -n db-other -v 1")).toBe("0");
+  expect(await run("crm_attribute -l forever -n db-other -D")).toBe("0");
+  expect(await run("crm_attribute -l forever -n db-data -D")).toBe("1");
+  expect(await run("crm_attribute -l forever -n db-data -Gq")).toBe("0 LATEST");
 });
 
 test("an option that would be ignored fails as unsupported", async () => {

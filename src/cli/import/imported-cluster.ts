@@ -3,6 +3,7 @@ import { parseBoolean } from "../../core/written-boolean.ts";
 import {
   agentStateLosses,
   drbdFenceRemarks,
+  importNodeState,
   withoutState,
 } from "../../interop/convert/imported-agent-state.ts";
 import { foreignAgents } from "../../interop/convert/imported-agents.ts";
@@ -102,7 +103,7 @@ export function writeImported(
       : readCorosync(options.corosync, context.err, options.live?.hostAddresses);
   const given = givenAddresses(options.address ?? []);
   const whole = withNodes(source, corosync, given);
-  const definition = options.live === undefined ? whole : withoutState(whole);
+  const { policy: definition, losses: ofState } = withoutAgentState(whole, source, options);
   const nodes = nodeSettings(definition, corosync, given);
   const current = (source.isHeartbeat ? currentOptions : importOptions)(definition);
   const placeOf = (id: string) => {
@@ -128,6 +129,7 @@ export function writeImported(
     ...current.remarks,
     ...(sbd?.remarks ?? []),
     ...imported.remarks,
+    ...ofState.map((each) => `- ${each}`),
     ...scsiKeyRemarks(devices),
     ...alerts.remarks,
     ...(isPart ? [PART] : []),
@@ -154,8 +156,19 @@ export function writeImported(
   return writeChecked(context, text, options, [
     ...source.losses,
     ...imported.losses,
+    ...ofState,
     ...agentStateLosses(definition),
   ]);
+}
+
+/** `adopt` carries the state over, and a comparison of plans needs the promotion scores. */
+function withoutAgentState(
+  policy: PolicyDefinition,
+  { isUnchanged }: ForeignCluster,
+  { live }: ImportOptions,
+): ReturnType<typeof importNodeState> {
+  if (live !== undefined) return { policy: withoutState(policy), losses: [] };
+  return isUnchanged ? { policy, losses: [] } : importNodeState(policy);
 }
 
 function withoutFencing(policy: PolicyDefinition): PolicyDefinition {

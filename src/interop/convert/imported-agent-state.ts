@@ -24,15 +24,6 @@ export function isAgentAttribute(name: string, { resources }: PolicyDefinition):
 
 /** Leaves out all that `adopt` carries over as state. An agent could not delete an attribute of the definition. */
 export function withoutState(policy: PolicyDefinition): PolicyDefinition {
-  const without = (
-    sets: readonly AttributeSet[],
-    isState: (name: string) => boolean,
-  ): AttributeSet[] =>
-    sets.map((set) =>
-      set.rule
-        ? set
-        : { ...set, values: new Map([...set.values].filter(([name]) => !isState(name))) },
-    );
   const attributes = clusterAttributes(policy);
   const rest = importStates(policy).policy;
   return {
@@ -45,13 +36,57 @@ export function withoutState(policy: PolicyDefinition): PolicyDefinition {
   };
 }
 
+function without(
+  sets: readonly AttributeSet[],
+  isState: (name: string) => boolean,
+): AttributeSet[] {
+  return sets.map((set) =>
+    set.rule
+      ? set
+      : { ...set, values: new Map([...set.values].filter(([name]) => !isState(name))) },
+  );
+}
+
+/**
+ * For an import without `adopt`: leaves out the agents' attributes of nodes, as losses. One that a constraint reads stays,
+ * because placement depends on it, and so does the address that an administrator gives to the mysql agent.
+ */
+export function importNodeState(policy: PolicyDefinition): {
+  readonly policy: PolicyDefinition;
+  readonly losses: readonly string[];
+} {
+  const read = new Set(policy.constraints.flatMap(attributesReadBy));
+  const isState = (name: string): boolean =>
+    isAgentAttribute(name, policy) && !read.has(name) && !name.endsWith("_mysql_master_IP");
+  const losses = policy.nodes.flatMap(({ name: node, attributes }) =>
+    [...valuesOf(attributes.filter(({ rule }) => rule === undefined))]
+      .filter(([name]) => isState(name))
+      .map(([name, value]) => stateLoss(`the attribute ${name}=${value} of ${node}`)),
+  );
+  const nodes = policy.nodes.map((node) => ({
+    ...node,
+    attributes: without(node.attributes, isState),
+  }));
+  return { policy: { ...policy, nodes }, losses };
+}
+
+function attributesReadBy(part: unknown): string[] {
+  if (typeof part !== "object" || part === null) return [];
+  return Object.entries(part).flatMap(([key, value]) =>
+    /^(attribute|scoreAttribute|nodeAttribute)$/.test(key)
+      ? String(value)
+      : attributesReadBy(value),
+  );
+}
+
+function stateLoss(subject: string): string {
+  return `${subject} is an agent's state, which a definition cannot hold; paceline adopt carries it over, or set it as in: paceline help handover`;
+}
+
 export function agentStateLosses(policy: PolicyDefinition): string[] {
   return [...clusterAttributes(policy).keys()]
     .filter((name) => isAgentAttribute(name, policy))
-    .map(
-      (name) =>
-        `the cluster attribute ${name} is an agent's state, which a definition cannot hold; paceline adopt carries it over, or set it as in: paceline help handover`,
-    );
+    .map((name) => stateLoss(`the cluster attribute ${name}`));
 }
 
 /** The ids of the constraints with which crm-fence-peer.sh keeps an outdated copy from being promoted. */
