@@ -44,6 +44,22 @@ beforeEach(async () => {
   daemon.requests = [];
 });
 
+test("an edit prints only the warnings that it causes", async () => {
+  const create = async (id: string) =>
+    (await run(`resource create ${id} vip ip=10.0.0.${100 + id.length}/24`)).err;
+  const serveApplied = () => serve(7, (applied().at(-1) as { text: string }).text);
+  expect(await create("a")).not.toContain("split");
+  serveApplied();
+  expect((await run("property unset no-quorum-policy")).err).toContain("split");
+  serveApplied();
+  expect(await create("bb")).not.toContain("split");
+  await run(`cluster cib ${file}`);
+  await inFile("resource disable a");
+  expect((await run(`cluster cib-push ${file}`)).err).not.toContain("split");
+  expect(applied()).toHaveLength(4);
+  expect((await run("cluster verify")).err).toContain("split");
+});
+
 describe("a batch", () => {
   test("is private, reaches the cluster only when pushed, and can be pushed again", async () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);

@@ -1,9 +1,8 @@
-import { readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { loadWithHostNames } from "../../config/host-names.ts";
 import { decodeDefinition } from "../../config/load-definition.ts";
 import type { AgentUse } from "../../config/values/load-context.ts";
 import { lookUpHost } from "../../io/host/host-lookup.ts";
+import { readBounded, readStandardInput } from "../../io/storage/bounded-file.ts";
 import type { DefinitionVersion } from "../../model/cluster/cib.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
@@ -23,13 +22,10 @@ export interface CheckedSource {
   readonly agentUses?: readonly AgentUse[];
 }
 
-/** Far above any real definition, so that a wrong file such as a disk image is rejected. */
-const FILE_BYTES_MAX = 4 * 1024 * 1024;
-
 /** Reads and checks a file; `-` is standard input. Throws only if the file cannot be read. */
 export async function readDefinition(given: string | undefined): Promise<CheckedSource> {
   const file = given ?? DEFAULT_DEFINITION;
-  const bytes = await readBytes(file, given === undefined);
+  const bytes = readBytes(file, given === undefined);
   return checkBytes(bytes, file === "-" ? "(standard input)" : file);
 }
 
@@ -60,12 +56,9 @@ export function checkBytes(bytes: Uint8Array, file: string): CheckedSource {
   };
 }
 
-async function readBytes(file: string, isDefault: boolean): Promise<Uint8Array> {
+function readBytes(file: string, isDefault: boolean): Uint8Array {
   try {
-    // File descriptor 0 is standard input.
-    const bytes = file === "-" ? readFileSync(0) : await readFile(file);
-    if (bytes.length <= FILE_BYTES_MAX) return bytes;
-    throw new CliError("FILE_TOO_LARGE", `${file} is too large for a definition`);
+    return file === "-" ? readStandardInput() : readBounded(file);
   } catch (error) {
     if (!isDefault || (error as { code?: unknown }).code !== "ENOENT") throw error;
     throw new CliError(

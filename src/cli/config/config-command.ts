@@ -1,5 +1,4 @@
 import { statSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { keepAddressNames } from "../../config/address-names.ts";
 import { withRecordedHosts } from "../../config/host-names.ts";
 import { decodeDefinition, loadDefinition } from "../../config/load-definition.ts";
@@ -8,6 +7,7 @@ import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
 import { clockText } from "../../core/time-text.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
+import { readBounded } from "../../io/storage/bounded-file.ts";
 import { watchWords } from "../../model/cluster/change-watch.ts";
 import { isRenameWarning } from "../../model/definition/rename.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
@@ -32,7 +32,12 @@ import type { YesOptions } from "../common/program-options.ts";
 import { checkWithAgents } from "./agent-checks.ts";
 import { type ApplyWaitOptions, beginApplyWait, type CommitReport } from "./apply-wait.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
-import { type EditReview, reviewEdit, reviewRollback } from "./edit-review.ts";
+import {
+  type EditReview,
+  reviewEdit,
+  reviewRollback,
+  withoutKnownWarnings,
+} from "./edit-review.ts";
 import { checkFailovers } from "./failover-checks.ts";
 
 export interface ApplyOptions extends ApplyWaitOptions, YesOptions {
@@ -54,6 +59,8 @@ export interface ApplySteps {
   readonly verify?: Verify;
   /** The generated address of a service follows the service's name. */
   readonly mayRenameAddresses?: true;
+  /** The text that the command has edited. Its warnings are not repeated. */
+  readonly editedText?: string;
 }
 
 type DryRun = { readonly dryRun?: true };
@@ -152,10 +159,13 @@ export async function applySource(
   options: ApplyOptions,
   steps: ApplySteps = {},
 ): Promise<ExitCode> {
-  const source = checkFailovers(
+  const checked = checkFailovers(
     await checkWithAgents(await knownInForce(context, read)),
     context.now(),
   );
+  const { editedText } = steps;
+  const source =
+    editedText === undefined ? checked : await withoutKnownWarnings(context, checked, editedText);
   const { errors } = countDiagnostics(source);
   if (errors > 0) {
     if (!context.json) showDiagnostics(context, source);
@@ -178,7 +188,7 @@ export async function applySource(
     ...(options.revertOnFailure === true && { revertOnFailure: true }),
   } as const;
   return await carryOut(context, options, { ...steps, review }, async (client, dryRun) => {
-    await refuseIfReplaced(source);
+    refuseIfReplaced(source);
     return await client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 });
   });
 }
@@ -187,9 +197,9 @@ export async function applySource(
  * A daemon that catches up rewrites its definition file. Applying text that was read earlier would
  * revert that change.
  */
-async function refuseIfReplaced({ file, text }: CheckedSource): Promise<void> {
+function refuseIfReplaced({ file, text }: CheckedSource): void {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-  const written = decodeDefinition(await readFile(file)).text ?? "";
+  const written = decodeDefinition(readBounded(file)).text ?? "";
   if (withRecordedHosts(written, [text]) === text) return;
   const message = `${file} changed while it was being checked: nothing was applied`;
   throw new CliError("VERSION_CONFLICT", message, `see: paceline config diff ${file}`);

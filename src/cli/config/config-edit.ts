@@ -1,7 +1,8 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runProgram } from "../../io/process/run-program.ts";
+import { readBounded } from "../../io/storage/bounded-file.ts";
 import { type CliContext, confirm } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -47,7 +48,7 @@ async function editUntilValid(
 ): Promise<CheckedSource> {
   for (;;) {
     await runEditor(editor, file);
-    const source = checkBytes(await readFile(file), file);
+    const source = checkBytes(readBounded(file), file);
     if (countDiagnostics(source).errors === 0) return source;
     showDiagnostics(context, source);
     if (!(await confirm(context, "Edit again?", false))) {

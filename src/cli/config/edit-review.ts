@@ -56,6 +56,21 @@ export async function reviewRollback(context: CliContext, version: number): Prom
   return await reviewEdit(context, source);
 }
 
+/** Leaves out the warnings that the definition in force has too, for a command that changes only a part of it. */
+export async function withoutKnownWarnings(
+  context: CliContext,
+  source: CheckedSource,
+  textInForce: string,
+): Promise<CheckedSource> {
+  if (source.diagnostics.length === 0) return source;
+  const inForce = await withLocalWarnings(context, storedSource(textInForce, source.file));
+  // A warning about splits lists the resources, so its text changes with each new one.
+  const keyOf = (each: Diagnostic) => (/^SPLIT_/.test(each.code) ? each.code : identityOf(each));
+  const known = new Set(inForce.diagnostics.map(keyOf));
+  const isNew = (each: Diagnostic) => each.severity === "error" || !known.has(keyOf(each));
+  return { ...source, diagnostics: source.diagnostics.filter(isNew) };
+}
+
 async function storedText(
   context: CliContext,
   wanted: { readonly version?: number } = {},

@@ -39,7 +39,7 @@ export async function editDefinition(
       CONFLICT_HINT,
     );
   }
-  const steps = edit(draft) ?? {};
+  const steps = { ...(edit(draft) ?? {}), editedText: text };
   const source = checkBytes(Buffer.from(draft.save()), "(edited definition)");
   try {
     return await applySource(context, source, { comment, ...options, base }, steps);

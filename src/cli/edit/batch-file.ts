@@ -92,7 +92,7 @@ export async function pushBatch(
       `${file} was not written by paceline cluster cib`,
       "use paceline config apply for a definition, or paceline import cib for XML",
     );
-  const { version } = await definitionToEdit(context);
+  const { version, text: editedText } = await definitionToEdit(context);
   if (version !== base) {
     const hint = `begin again with paceline cluster cib, or overwrite the other changes with --base ${version}`;
     throw new CliError(
@@ -110,6 +110,7 @@ export async function pushBatch(
     source,
     { comment: "cluster cib-push", ...options, base },
     {
+      editedText,
       commit: async (_client, send) => {
         const report = await send({});
         await rebase(file, text, report.version).catch((error: unknown) =>

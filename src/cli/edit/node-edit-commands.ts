@@ -1,6 +1,7 @@
-import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isInternalAttribute } from "../../cib/internal-attributes.ts";
+import { readBounded } from "../../io/storage/bounded-file.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import { plain } from "../../views/format/paint.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
@@ -39,7 +40,7 @@ export async function addNodeCommand(
       commit: async (client, send) => {
         const key = asRoot("node add", () => {
           accessSync(dirname(joinFile), constants.W_OK);
-          return readFileSync(messaging.keyFile, "utf8");
+          return readBounded(messaging.keyFile).toString();
         });
         const report = await send({});
         const { text } = await client.request({ method: "config-show", version: report.version });

@@ -2,10 +2,13 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import type { KeepalivedSource } from "../../interop/keepalived/keepalived-text.ts";
+import { MIB, tooLarge } from "../../io/storage/bounded-file.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { readForeignText } from "../simulate/cib-text.ts";
 
 const HOME = "/etc/keepalived";
+/** One wildcard may match any number of files. */
+const TOTAL_MAX = 16 * MIB;
 
 /** A host, and the file that was given for it. */
 interface Owner {
@@ -18,13 +21,17 @@ export class KeepalivedFiles {
   readonly doubts = new Set<string>();
   readonly #owners = new Map<string, Owner>();
   readonly #err: CliContext["err"];
+  #total = 0;
 
   constructor(err: CliContext["err"]) {
     this.#err = err;
   }
 
   read(file: string, directory = hostDirectory(file)): KeepalivedSource {
-    return { file, text: readForeignText(file, this.#err), directory };
+    const text = readForeignText(file, this.#err);
+    this.#total += text.length;
+    if (this.#total > TOTAL_MAX) throw tooLarge(`the input up to ${file}`, TOTAL_MAX);
+    return { file, text, directory };
   }
 
   /**

@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { loadDefinition } from "../../config/load-definition.ts";
 import { FILL_IN } from "../../config/write/init-template.ts";
 import { hasSecrets } from "../../config/yaml/definition-secrets.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { replaceFile } from "../../io/storage/atomic-file.ts";
+import { readBounded, TEXT_BYTES_MAX } from "../../io/storage/bounded-file.ts";
 import { createKeyFile, parseKeys } from "../../io/storage/key-file.ts";
 import { stepList } from "../../views/format/step-list.ts";
 import type { CliContext } from "../common/cli-context.ts";
@@ -22,6 +23,9 @@ interface JoinFile {
 
 const JOIN_FORMAT = 1;
 
+/** Escaping for JSON makes the definition longer. */
+const JOIN_BYTES_MAX = 2 * TEXT_BYTES_MAX;
+
 export const ENABLE_SERVICE = "systemctl enable --now paceline";
 
 /** Puts definition and key in place on this node. Returns the path of the join file for the others. */
@@ -35,7 +39,7 @@ export function writeCluster(cluster: string, definition: string, directory: str
       const made = createKeyFile(keyFile);
       if ("problem" in made) throw new CliError("KEY_FILE", made.problem.message);
     }
-    writeJoinFile(carried, { cluster, key: readFileSync(keyFile, "utf8"), definition });
+    writeJoinFile(carried, { cluster, key: readBounded(keyFile).toString(), definition });
   });
   return carried;
 }
@@ -90,7 +94,7 @@ export function joinCluster(context: CliContext, file: string, directory: string
 }
 
 export function readJoinFile(file: string): JoinFile {
-  const found = parseJson(readFileSync(file));
+  const found = parseJson(readBounded(file, JOIN_BYTES_MAX));
   const version = found["paceline-join"];
   if (typeof version === "number" && version > JOIN_FORMAT) {
     const message = `${file} has format ${version}; this release reads up to ${JOIN_FORMAT}`;
@@ -130,7 +134,7 @@ function problemOf(definition: string): string | undefined {
 /** Never overwrites a different file, which may belong to another cluster. */
 function putNew(path: string, text: string, mode = hasSecrets(text) ? 0o600 : 0o644): void {
   if (!existsSync(path)) replaceFile(path, text, { mode, lasting: true });
-  else if (readFileSync(path, "utf8") !== text) {
+  else if (readBounded(path).toString() !== text) {
     const hint = "move it away if this host should join the new cluster";
     throw new CliError("FILE_EXISTS", `${path} already exists and is different`, hint);
   }

@@ -1,18 +1,17 @@
-import { closeSync, openSync, readSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { gunzipSync } from "node:zlib";
 import { foreignFile, isOwnDefinition } from "../../config/yaml/foreign-files.ts";
+import { CodedError } from "../../core/coded-error.ts";
 import { errorText } from "../../core/error-text.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import { type DecodedXml, decodeXml } from "../../core/xml/xml-encoding.ts";
 import { ImportRefusal } from "../../interop/import-refusal.ts";
 import { runBlocking } from "../../io/process/start-process.ts";
+import { MIB, readBounded, TEXT_BYTES_MAX, tooLarge } from "../../io/storage/bounded-file.ts";
 import { CliError } from "../common/cli-error.ts";
 
-const MIB = 1024 * 1024;
 /** The limits apply after decompression too. A CIB includes the history of every resource on every node. */
 export const CIB_MAX = 64 * MIB;
-const TEXT_MAX = 4 * MIB;
 
 /** A shell prompt that is followed by nothing, or by a command that only lists a configuration. */
 const LISTING_PROMPT =
@@ -43,7 +42,7 @@ function withoutPrompts(text: string): string {
 export function readForeignText(
   path: string,
   err: (text: string) => void,
-  limit = TEXT_MAX,
+  limit = TEXT_BYTES_MAX,
 ): string {
   const bytes = unpack(path, readBytes(path, limit), limit);
   const text = decodeWritten(bytes) ?? guessed(path, bytes, err);
@@ -87,30 +86,11 @@ export function refuseOtherKind(path: string, text: string, importer: string): v
   throw new CliError("FOREIGN_FILE", `${path} is ${found.name}`, found.hint);
 }
 
-function tooLarge(path: string, limit: number): CliError {
-  const message = `${path} is too large: the limit is ${limit / MIB} MiB`;
-  return new CliError("FILE_TOO_LARGE", message, "check that it is the right file");
-}
-
-/** The path may be a pipe or a device, whose size is unknown. */
-function readUpTo(path: string, size: number): Uint8Array {
-  const buffer = Buffer.allocUnsafe(size);
-  const file = openSync(path, "r");
-  try {
-    for (let length = 0; ; ) {
-      const count = readSync(file, buffer, length, size - length, null);
-      length += count;
-      if (count === 0 || length === size) return buffer.subarray(0, length);
-    }
-  } finally {
-    closeSync(file);
-  }
-}
-
 function readBytes(path: string, limit: number, hint?: string): Uint8Array {
   try {
-    return readUpTo(path, limit + 1);
+    return readBounded(path, limit);
   } catch (error) {
+    if (error instanceof CodedError) throw error;
     if ((error as NodeJS.ErrnoException).code === "ENOENT") {
       throw new CliError("NO_FILE", `no such file: ${path}`, hint);
     }
@@ -120,7 +100,6 @@ function readBytes(path: string, limit: number, hint?: string): Uint8Array {
 }
 
 function unpack(path: string, bytes: Uint8Array, limit: number): Uint8Array {
-  if (bytes.length > limit) throw tooLarge(path, limit);
   const start = Buffer.from(bytes.subarray(0, 3)).toString("latin1");
   try {
     if (start.startsWith("\x1f\x8b")) return gunzipSync(bytes, { maxOutputLength: limit });

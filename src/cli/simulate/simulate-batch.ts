@@ -1,5 +1,5 @@
-import { createInterface } from "node:readline/promises";
 import { errorText } from "../../core/error-text.ts";
+import { MIB, tooLarge } from "../../io/storage/bounded-file.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { simulate } from "../../policy/outcome/simulation.ts";
 import type { CliContext } from "../common/cli-context.ts";
@@ -14,9 +14,21 @@ export async function simulateBatch(
   context: CliContext,
   input: NodeJS.ReadableStream,
 ): Promise<void> {
-  for await (const line of createInterface({ input })) {
+  for await (const line of linesOf(input)) {
     if (line.trim() !== "") context.out(`${JSON.stringify(answer(line, context.now()))}\n`);
   }
+}
+
+/** The batch may be endless, but a line may not. */
+async function* linesOf(input: NodeJS.ReadableStream): AsyncGenerator<string> {
+  let rest = "";
+  for await (const chunk of input.setEncoding("utf8")) {
+    const lines = `${rest}${chunk}`.split("\n");
+    rest = lines.pop()!;
+    yield* lines;
+    if (rest.length > MIB) throw tooLarge("a line of standard input", MIB);
+  }
+  yield rest;
 }
 
 /** An error becomes that line's result, so that the batch continues. */

@@ -8,7 +8,11 @@ import { renderDiagnostics } from "../../config/yaml/render-diagnostics.ts";
 import { errorText } from "../../core/error-text.ts";
 import { lookUpHost } from "../../io/host/host-lookup.ts";
 import { replaceFile, rewriteFile } from "../../io/storage/atomic-file.ts";
+import { MIB, readBounded } from "../../io/storage/bounded-file.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+
+/** Edits may grow a definition beyond the size of a file that the CLI accepts. */
+const BYTES_MAX = 64 * MIB;
 
 /** The log shows only the first changes; `paceline config diff` shows all. */
 const CHANGES_MAX = 10;
@@ -89,7 +93,7 @@ export class DefinitionFile {
   load(): { definition: Definition } | { problem: string } {
     let bytes: Uint8Array;
     try {
-      bytes = readFileSync(this.path);
+      bytes = readBounded(this.path, BYTES_MAX);
     } catch (error) {
       const code = (error as NodeJS.ErrnoException).code;
       const hint =
@@ -117,7 +121,7 @@ export class DefinitionFile {
 
   /** The file's text, decoded in the same way as for a commit (Windows editors use other encodings). */
   #text(): string {
-    const bytes = readFileSync(this.path);
+    const bytes = readBounded(this.path, BYTES_MAX);
     return this.#resolved(decodeDefinition(bytes).text ?? bytes.toString());
   }
 

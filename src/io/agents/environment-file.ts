@@ -1,5 +1,5 @@
 /* The variables that the operator gives to all resource agents and fence agents of this host. */
-import { readFileSync } from "node:fs";
+
 import { unescape as percentDecoded } from "node:querystring";
 import { errorText } from "../../core/error-text.ts";
 import {
@@ -9,6 +9,7 @@ import {
   withoutValues,
 } from "../../model/definition/secret-mask.ts";
 import { STANDARD_PATH } from "../process/start-process.ts";
+import { readBounded } from "../storage/bounded-file.ts";
 
 export interface HostEnvironment {
   /** Always has a PATH that includes the standard directories. */
@@ -56,12 +57,11 @@ function readEnvironment(file: string): HostEnvironment {
   const empty = parseEnvironment("", file);
   const ignored = (reason: string) => ({ ...empty, warnings: [`${file} is ignored: ${reason}`] });
   try {
-    const content = readFileSync(file);
-    if (content.length > SIZE_MAX) return ignored(`it is larger than ${SIZE_MAX} bytes`);
-    return parseEnvironment(content.toString(), file);
+    return parseEnvironment(readBounded(file, SIZE_MAX).toString(), file);
   } catch (error) {
-    const isAbsent = (error as NodeJS.ErrnoException).code === "ENOENT";
-    return isAbsent && file === DEFAULT_FILE ? empty : ignored(errorText(error));
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === "FILE_TOO_LARGE") return ignored(`it is larger than ${SIZE_MAX} bytes`);
+    return code === "ENOENT" && file === DEFAULT_FILE ? empty : ignored(errorText(error));
   }
 }
 

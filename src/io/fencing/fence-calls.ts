@@ -1,9 +1,10 @@
-import { accessSync, constants, readFileSync, statSync } from "node:fs";
+import { accessSync, constants, statSync } from "node:fs";
 import { firstLookAlike } from "../../core/look-alikes.ts";
 import { decodeWritten } from "../../core/written-text.ts";
 import type { DeviceAction, DeviceCommand, DeviceOutcome } from "../../fencing/fence-types.ts";
 import { parsePlugs } from "../../fencing/plug-list.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
+import { readBounded } from "../storage/bounded-file.ts";
 import { agentEnvironment, agentInput } from "./agent-input.ts";
 import type { AgentKnowledge } from "./agent-metadata.ts";
 
@@ -340,7 +341,7 @@ function startsWithMark(path: string): boolean {
 
 function readBytes(path: string): Uint8Array {
   try {
-    return readFileSync(path);
+    return readBounded(path);
   } catch (error) {
     throw new CallProblem(`its password file ${path} cannot be read (${codeOf(error)})`);
   }
