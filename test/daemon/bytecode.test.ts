@@ -53,7 +53,24 @@ test("the daemon of a package starts from bytecode", () => {
   expect(version()).toMatch(/^daemon.cjs from bytecode\n\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
-test("so does its messaging thread", () => {
+test("garbage collections do not discard the bytecode of functions that have not run", () => {
+  const script = `
+    import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
+    import { bundleFile, runPrecompiled } from "${home}/dist/io/runtime/precompiled.js";
+    const size = () => getHeapCodeStatistics().bytecode_and_metadata_size;
+    globalThis.program = runPrecompiled(bundleFile("daemon"));
+    const before = size();
+    // Explicit collections do not age bytecode, so allocations must cause major ones.
+    setFlagsFromString("--gc-global");
+    for (let i = 0; i < 30; i++) globalThis.garbage = new Array(3e5);
+    console.log(before, size());`;
+  const args = [...nodeFlagsOf(main), "--input-type=module", "-e", script];
+  const [before, after] = `${execFileSync(process.execPath, args)}`.split(" ").map(Number);
+  expect(before).toBeGreaterThan(2_000_000);
+  expect(after).toBeGreaterThan(0.9 * before);
+});
+
+test("its messaging thread starts from bytecode", () => {
   const threadFile = join(home, "thread.cjs");
   writeFileSync(
     threadFile,

@@ -25,6 +25,7 @@ export function runPrecompiled(file: string): unknown {
   const require = createRequire(file);
   // Node.js applies source maps only to modules that it loads itself.
   if (process.sourceMapsEnabled) return require(file);
+  keepBytecode();
   const module = { exports: {} };
   scriptOf(file).runInThisContext()(module.exports, require, module, file, dirname(file));
   return module.exports;
@@ -39,11 +40,20 @@ function scriptOf(file: string): Script {
 /** Writes the bytecode of all functions, at build time. V8 accepts it only under the same flags. */
 export function precompile(file: string): void {
   const text = readFileSync(file);
+  keepBytecode();
   setFlagsFromString("--no-lazy");
   const script = new Script(wrapped(text), { filename: file });
   setFlagsFromString("--lazy");
   const bytecode = script.createCachedData();
   writeFileSync(`${file}.code`, Buffer.concat([bytecode, digestOf(text, bytecode)]));
+}
+
+/**
+ * By default V8 discards the bytecode of a function that has not run for six major garbage collections. On a standby
+ * node that is all the code of a takeover, and compiling it again would add about 40 ms to the outage.
+ */
+function keepBytecode(): void {
+  setFlagsFromString("--no-flush-bytecode");
 }
 
 function bytecodeOf(file: string, text: Buffer): Buffer | undefined {
