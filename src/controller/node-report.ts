@@ -6,6 +6,7 @@ import { type ClusterStatus, JOINED } from "../model/cluster/cluster-status.ts";
 import { tieBreakerWords } from "../model/cluster/tie-breaker-finding.ts";
 import { type Hold, holdWords, isDelaying } from "../model/reports/hold-catalogue.ts";
 import type { Plan } from "../model/reports/plan.ts";
+import { ResourceHistories } from "../model/reports/resource-histories.ts";
 import type {
   PendingOperation,
   StatusReport,
@@ -80,6 +81,7 @@ export function statusReport(
   const definition = node.definition;
   const quorate = isQuorate(node);
   const active = node.by !== undefined;
+  const timeline = node.incidents.timeline.last(TIMELINE_KEPT);
   const report = buildReport({
     self: node.self,
     version: parts.reports.version,
@@ -107,8 +109,9 @@ export function statusReport(
     mayStillRun: (name) => remnantNames(remnantsOn(parts, name)),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
     transition: transitionReport(parts),
-    timeline: node.incidents.timeline.last(TIMELINE_LOOK_BACK),
-    ...(withFigures && { drills: lastDrills(node.incidents.timeline.last(TIMELINE_KEPT)) }),
+    timeline: timeline.slice(-TIMELINE_LOOK_BACK),
+    histories: new ResourceHistories(timeline),
+    ...(withFigures && { drills: lastDrills(timeline) }),
     longest: (resource, operation) => node.incidents.times.longest(resource, operation),
     ...(active && withFigures ? failovers(node, parts.planning.coordinator.status) : {}),
     warnings: [

@@ -3,10 +3,14 @@ import { findProblems } from "../health/problems.ts";
 import type { LastDrill } from "../model/definition/drill-result.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
 import { resourceOf } from "../model/reports/incident-times.ts";
-import type { FencingDeviceReport, StatusReport } from "../model/reports/status-report.ts";
+import type {
+  FencingDeviceReport,
+  ResourceReport,
+  StatusReport,
+} from "../model/reports/status-report.ts";
 import { isUnknown } from "../model/text/status-words.ts";
 import { type Incident, type IncidentPhase, incidentsOf } from "./incidents.ts";
-import { type Outage, serviceRecord } from "./outages.ts";
+import { type Outage, type ServiceRecord, serviceRecord, serviceTimeline } from "./outages.ts";
 import { withoutMinorityIncidents } from "./partition-incidents.ts";
 import { combineOutages, recordedOutages } from "./recorded-outages.ts";
 
@@ -76,7 +80,7 @@ export function availabilityReport(
   since: WallTime,
 ): AvailabilityReport {
   const { cluster, at, fencing } = status;
-  const timeline = withoutMinorityIncidents(withOperations(told));
+  const timeline = usableEntries(told);
   const first = timeline.length === 0 ? undefined : Math.min(...timeline.map((each) => each.at));
   const from = first === undefined ? null : Math.min(at, Math.max(first, since));
   const incidents = incidentsOf(timeline).filter((each) => (each.resolvedAt ?? at) > since);
@@ -88,12 +92,16 @@ export function availabilityReport(
     ...{ cluster, at, from },
     recordedFrom: first ?? null,
     isWhole: first !== undefined && first <= since,
-    resources: from === null ? [] : resourceRows(status, timeline, from),
+    resources: from === null ? [] : resourceRows(status, told, from),
     incidents: summaries,
     failovers: incidents.filter(({ isFailover }) => isFailover).length,
     meanRecoveryMs: recovered.length === 0 ? null : Math.round(sum(recovered) / recovered.length),
     fencingDevices: fencing.devices,
   };
+}
+
+function usableEntries(told: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  return withoutMinorityIncidents(withOperations(told));
 }
 
 /**
@@ -110,37 +118,68 @@ function withOperations(timeline: readonly TimelineEntry[]): readonly TimelineEn
 
 const OF_AGENTS: readonly TimelineEntry["phase"][] = ["fault", "recovery", "change"];
 
+/** The observed period and the outages of each primitive that has run or should run. */
+export function serviceRecords(
+  status: StatusReport,
+  told: readonly TimelineEntry[],
+): Map<string, ServiceRecord> {
+  const records = new Map<string, ServiceRecord>();
+  const timeline = usableEntries(told);
+  if (timeline.length === 0) return records;
+  const down = new Set(findProblems(status).flatMap((each) => each.down ?? []));
+  const recorded = recordedOutages(timeline, status.at);
+  const prepared = serviceTimeline(timeline);
+  for (const [resource, rows] of byPrimitive(status.resources.filter(({ orphan }) => !orphan))) {
+    const isMissed = down.has(resource) && !rows.some(isUnknown);
+    const record = serviceRecord(rows, prepared, status.at, isMissed);
+    if (record === undefined) continue;
+    const outages = combineOutages(record.outages, recorded.get(resource) ?? []);
+    records.set(resource, { from: record.from, outages });
+  }
+  return records;
+}
+
+export function byPrimitive(rows: readonly ResourceReport[]): Map<string, ResourceReport[]> {
+  const groups = new Map<string, ResourceReport[]>();
+  for (const row of rows) groups.set(row.resource, [...(groups.get(row.resource) ?? []), row]);
+  return groups;
+}
+
+/** The part of a record from that time until `now`. */
+export function recordSince(record: ServiceRecord, since: WallTime, now: WallTime): ServiceRecord {
+  const from = Math.min(now, Math.max(since, record.from));
+  const outages = record.outages
+    .map((each) => ({ ...each, from: Math.max(each.from, from) }))
+    .filter((each) => each.to > each.from);
+  return { from, outages };
+}
+
+export function figuresOf(
+  { from, outages }: ServiceRecord,
+  now: WallTime,
+): Omit<ResourceAvailability, "resource" | "lastDrill"> {
+  const faults = outages.filter(({ isPlanned }) => !isPlanned);
+  const downMs = spanOf(faults);
+  return {
+    from,
+    availability: now === from ? 1 : 1 - downMs / (now - from),
+    downMs,
+    outages: faults.length,
+    plannedMs: spanOf(outages.filter(({ isPlanned }) => isPlanned)),
+  };
+}
+
 function resourceRows(
   status: StatusReport,
-  timeline: readonly TimelineEntry[],
+  told: readonly TimelineEntry[],
   from: WallTime,
 ): ResourceAvailability[] {
-  const { resources: reports, at: now } = status;
-  const down = new Set(findProblems(status).flatMap((each) => each.down ?? []));
-  const recorded = recordedOutages(timeline, now);
-  const ids = new Set(reports.filter(({ orphan }) => !orphan).map(({ resource }) => resource));
-  return [...ids].flatMap((resource) => {
-    const rows = reports.filter((row) => row.resource === resource && !row.orphan);
-    const knownFrom = timeline.findLast(({ omits }) => omits?.includes(resource))?.at;
-    const known = knownFrom === undefined ? timeline : timeline.filter(({ at }) => at >= knownFrom);
-    const record = serviceRecord(rows, known, now, down.has(resource) && !rows.some(isUnknown));
-    if (record === undefined) return [];
-    const begin = Math.min(now, Math.max(from, record.from));
-    const within = combineOutages(record.outages, recorded.get(resource) ?? [])
-      .map((each) => ({ ...each, from: Math.max(each.from, begin) }))
-      .filter((each) => each.to > each.from);
-    const faults = within.filter(({ isPlanned }) => !isPlanned);
-    const downMs = spanOf(faults);
-    return {
-      resource,
-      from: begin,
-      availability: now === begin ? 1 : 1 - downMs / (now - begin),
-      downMs,
-      outages: faults.length,
-      plannedMs: spanOf(within.filter(({ isPlanned }) => isPlanned)),
-      lastDrill: rows.find((row) => row.lastDrill !== undefined)?.lastDrill ?? null,
-    };
-  });
+  const rows = byPrimitive(status.resources);
+  return [...serviceRecords(status, told)].map(([resource, record]) => ({
+    resource,
+    ...figuresOf(recordSince(record, from, status.at), status.at),
+    lastDrill: rows.get(resource)?.find((row) => row.lastDrill !== undefined)?.lastDrill ?? null,
+  }));
 }
 
 function spanOf(outages: readonly Outage[]): Millis {

@@ -1,5 +1,6 @@
 import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
+import { mayBeLeft } from "../model/reports/incident-times.ts";
 
 /** The operations that bring a resource into service on a node. */
 const BEGINNINGS: readonly (string | undefined)[] = ["start", "promote"];
@@ -33,15 +34,6 @@ function neededNothing(id: string, incident: readonly TimelineEntry[]): boolean 
   return !incident.some(
     ({ resource, operation }) =>
       BEGINNINGS.includes(operation) && resource !== undefined && resourceIdOf(resource) === id,
-  );
-}
-
-/** The end of an incident names only the first few of the things left undone. */
-export function mayBeLeft(id: string, { left, fact }: TimelineEntry): boolean {
-  if (fact?.code !== "INCOMPLETE") return left === true;
-  return (
-    fact.more > 0 ||
-    fact.left.some((each) => "resource" in each && resourceIdOf(each.resource ?? "") === id)
   );
 }
 

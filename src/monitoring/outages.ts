@@ -1,9 +1,9 @@
 import type { Millis, WallTime } from "../core/units.ts";
-import { resourceIdOf } from "../model/definition/instance-id.ts";
 import type { TimelineEntry } from "../model/reports/control.ts";
-import { onsetOf } from "../model/reports/incident-times.ts";
+import { mayBeLeft, onsetOf } from "../model/reports/incident-times.ts";
+import { ResourceHistories } from "../model/reports/resource-histories.ts";
 import type { ResourceReport } from "../model/reports/status-report.ts";
-import { harmlessCrashes, mayBeLeft } from "./harmless-crashes.ts";
+import { harmlessCrashes } from "./harmless-crashes.ts";
 
 /** A period in which a service was unavailable on every node. */
 export interface Outage {
@@ -31,6 +31,30 @@ type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
   readonly onset?: WallTime;
 };
 
+/** What the records of all resources read from a timeline, prepared once. */
+export interface ServiceTimeline {
+  readonly begin: WallTime;
+  readonly histories: ResourceHistories;
+  /** The entries before which the history of some resources was dropped. */
+  readonly cuts: readonly TimelineEntry[];
+  /** For each return of a node, its loss, unless a peer recorded that. */
+  readonly unseenLosses: ReadonlyMap<TimelineEntry, readonly ServiceEvent[]>;
+}
+
+export function serviceTimeline(timeline: readonly TimelineEntry[]): ServiceTimeline {
+  const sorted = timeline.toSorted((a, b) => a.at - b.at);
+  return {
+    begin: Math.min(...sorted.map(onsetOf)),
+    histories: new ResourceHistories(sorted),
+    cuts: sorted.filter(({ omits }) => omits !== undefined),
+    unseenLosses: new Map(
+      sorted.flatMap((each) =>
+        each.downSince === undefined ? [] : [[each, wentDown(each, each.downSince, sorted)]],
+      ),
+    ),
+  };
+}
+
 /**
  * Derives a resource's outages from the timeline. `rows` are its instances at `now`. A clone is
  * available while any instance runs, and a promotable clone while one is promoted. Returns
@@ -38,15 +62,17 @@ type ServiceEvent = Pick<TimelineEntry, "at" | "incident"> & {
  */
 export function serviceRecord(
   rows: readonly ResourceReport[],
-  timeline: readonly TimelineEntry[],
+  timeline: ServiceTimeline,
   now: WallTime,
   isMissed: boolean,
 ): ServiceRecord | undefined {
-  const begin = Math.min(now, ...timeline.map(onsetOf));
   const [first] = rows;
   if (first === undefined) return undefined;
   const serving = rows.filter(({ role }) => (first.promotable ? role === "Promoted" : isUp(role)));
-  const events = eventsOf(first, timeline);
+  const cut = timeline.cuts.findLast(({ omits }) => omits?.includes(first.resource));
+  const begin = Math.min(now, cut === undefined ? timeline.begin : onsetOf(cut));
+  const known = timeline.histories.of(first.resource).filter(({ at }) => at >= (cut?.at ?? begin));
+  const events = eventsOf(first, known, timeline);
   const active = activeBefore(
     events,
     serving.flatMap(({ nodes }) => nodes),
@@ -63,30 +89,30 @@ function isUp(role: ResourceReport["role"]): boolean {
 
 function eventsOf(
   { resource: id, promotable }: ResourceReport,
-  timeline: readonly TimelineEntry[],
+  sorted: readonly TimelineEntry[],
+  { unseenLosses }: ServiceTimeline,
 ): ServiceEvent[] {
   // Pacemaker demotes before it stops.
   const kinds = promotable
     ? { up: ["promote"], down: ["demote"] }
     : { up: ["start", "migrate_from"], down: ["stop"] };
-  const sorted = [...timeline].sort((a, b) => a.at - b.at);
   const harmless = harmlessCrashes(id, sorted);
   const losses = sorted.filter(
     (each) =>
       each.fact?.code === "NODE_LOST" ||
       (each.fact?.code === "LAST_HEARTBEAT" && !harmless.has(each)),
   );
-  const events = sorted.flatMap((entry): ServiceEvent[] => {
+  const events = sorted.flatMap((entry): readonly ServiceEvent[] => {
     const { at, incident, phase, node = "", resource, operation = "" } = entry;
     const event = { at, node, ...(incident === undefined ? {} : { incident }) };
-    if (entry.downSince !== undefined) return wentDown(entry, entry.downSince, sorted);
+    if (entry.downSince !== undefined) return unseenLosses.get(entry) ?? [];
     if (entry.fact?.code === "NODE_LEFT") {
       return entry.fact.active.includes(id) ? [] : [{ ...event, kind: "gone" }];
     }
     if (isFoundWell(id, entry)) return [{ ...event, kind: "settled" }];
     const isNode = resource === undefined && phase === "fault" && node !== "";
     if (isNode) return harmless.has(entry) ? [] : [{ ...event, kind: "failed" }];
-    if (resource === undefined || resourceIdOf(resource) !== id) return [];
+    if (resource === undefined) return [];
     if (phase === "fault") {
       return [
         {
@@ -227,8 +253,11 @@ class ServiceWatch {
     if (this.#from === undefined && !isActive && !isMissed) return undefined;
     const changed = since ?? now;
     if (isActive) this.#close(Math.max(this.#down?.from ?? 0, Math.min(changed, now)));
-    else if (this.#from === undefined) this.#down = { from: begin, isPlanned: false };
-    else if (isMissed) this.#down ??= { from: Math.min(changed, now), isPlanned: false };
+    else if (this.#from === undefined) {
+      // It has not run within the timeline, and may not have been defined for all of it.
+      this.#from = Math.min(now, Math.max(begin, since ?? begin));
+      this.#down = { from: this.#from, isPlanned: false };
+    } else if (isMissed) this.#down ??= { from: Math.min(changed, now), isPlanned: false };
     this.#close(now);
     return { from: this.#from ?? begin, outages: this.#outages };
   }

@@ -5,7 +5,7 @@ import { findProblems } from "../../src/health/problems.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { summaryOf } from "../../src/monitoring/availability.ts";
 import { incidentsOf } from "../../src/monitoring/incidents.ts";
-import { serviceRecord } from "../../src/monitoring/outages.ts";
+import { serviceRecord, serviceTimeline } from "../../src/monitoring/outages.ts";
 import { createPaint } from "../../src/views/format/paint.ts";
 import { timelineView } from "../../src/views/reports/timeline-view.ts";
 import { statusView } from "../../src/views/status/status-view.ts";
@@ -131,7 +131,7 @@ test("an outage counts from the last good monitor", () => {
   const timeline = timelineOf(cluster);
   const [outage] = serviceRecord(
     rows.filter(({ id }) => id === "web"),
-    timeline,
+    serviceTimeline(timeline),
     at,
     false,
   )!.outages;

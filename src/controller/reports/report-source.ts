@@ -5,6 +5,7 @@ import type { Definition } from "../../model/definition/definition.ts";
 import type { LastDrill } from "../../model/definition/drill-result.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import type { Placement, Plan } from "../../model/reports/plan.ts";
+import type { ResourceHistories } from "../../model/reports/resource-histories.ts";
 import type { Contact, Distrust } from "../../model/reports/status-codes.ts";
 import type {
   FailoverTimes,
@@ -57,6 +58,8 @@ export interface ReportSource {
   readonly nextTry?: (primitive: string) => WallTime | undefined;
   readonly transition: TransitionReport;
   readonly timeline: TroubleSource["timeline"];
+  /** The whole timeline, of which `timeline` is the end. */
+  readonly histories?: ResourceHistories;
   /** By resource. */
   readonly drills?: ReadonlyMap<string, LastDrill>;
   readonly longest: TroubleSource["longest"];

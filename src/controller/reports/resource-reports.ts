@@ -6,6 +6,7 @@ import {
 } from "../../model/definition/policy-definition.ts";
 import { optionsOf, resolvedResources } from "../../model/definition/resolved-resources.ts";
 import { unsupportedParts } from "../../model/definition/unsupported.ts";
+import { downSince } from "../../model/reports/down-times.ts";
 import { holdsOn } from "../../model/reports/hold-catalogue.ts";
 import type { BlockedReason, Placement, Plan, Role } from "../../model/reports/plan.ts";
 import type { StoppedReason } from "../../model/reports/status-codes.ts";
@@ -43,6 +44,7 @@ export type ResourceSource = Pick<
   | "transition"
   | "wall"
   | "timeline"
+  | "histories"
   | "drills"
   | "longest"
   | "failovers"
@@ -161,7 +163,9 @@ function row(
     ...failbackOf(placement, source.wall),
     pending,
     failcounts: failcountsOf(source, id, recordedAs),
-    since: sinceOf(source, recordedAs, role, nodes),
+    since:
+      (role === "Stopped" ? stoppedSince(source, id, isAnonymous, among) : undefined) ??
+      sinceOf(source, recordedAs, role, nodes),
     ...(failover === undefined ? {} : { failover }),
     ...(worstFailover === undefined ? {} : { worstFailover }),
     ...(lastDrill === undefined ? {} : { lastDrill }),
@@ -179,6 +183,21 @@ function failbackOf(
   if (failback === undefined || failback.at <= wall) return {};
   const stays = next?.nodes[0] === current?.nodes[0];
   return stays ? { failback: { node: failback.node, at: failback.at } } : {};
+}
+
+/** A stopped instance of an anonymous clone stands for the nodes that have none. */
+function stoppedSince(
+  { histories, definition }: ResourceSource,
+  id: string,
+  isAnonymous: boolean,
+  { spare, taken }: Siblings,
+): WallTime | undefined {
+  if (histories === undefined || spare) return undefined;
+  if (!isAnonymous) return downSince(histories, { id });
+  const times = definition.nodes.flatMap(({ name: node }) =>
+    taken.has(node) ? [] : (downSince(histories, { id, node }) ?? []),
+  );
+  return times.length === 0 ? undefined : Math.max(...times);
 }
 
 /** Operations that bring an instance into a role. */

@@ -45,3 +45,12 @@ export function resourceOf({
   const id = resource ?? (first !== undefined && "resource" in first ? first.resource : undefined);
   return id === undefined ? undefined : resourceIdOf(id);
 }
+
+/** The end of an incident names only the first few of the things left undone. */
+export function mayBeLeft(id: string, { left, fact }: TimelineEntry): boolean {
+  if (fact?.code !== "INCOMPLETE") return left === true;
+  return (
+    fact.more > 0 ||
+    fact.left.some((each) => "resource" in each && resourceIdOf(each.resource ?? "") === id)
+  );
+}

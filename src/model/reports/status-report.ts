@@ -210,7 +210,7 @@ export interface ResourceReport {
   /** An operation on it that is running now. */
   readonly pending: PendingOperation | null;
   readonly failcounts: readonly FailcountReport[];
-  /** Since when it is in this role, where known. */
+  /** Since when it is in this role, where known. If it is stopped by a failure, the start of the outage. */
   readonly since: WallTime | null;
   /** The expected outage, from measurements; absent if other instances keep serving or the DC is older. */
   readonly failover?: FailoverTimes;
