@@ -19,5 +19,6 @@ export function splitList(text: string): { readonly headline: string; readonly i
 /** For logs, the timeline and JSON, whose readers expect one line. */
 export function oneLine(text: string): string {
   const { headline, items } = splitList(text);
-  return items.length === 0 ? headline : `${headline}: ${items.join("; ")}`;
+  if (items.length === 0) return headline;
+  return `${headline}${headline.includes(": ") ? ";" : ":"} ${items.join("; ")}`;
 }

@@ -122,7 +122,7 @@ describe("migrate and ban", () => {
         score: 1_000_000,
         rules: [],
         role: "Promoted",
-        says: "cache-set (Promoted) is moved to node2",
+        says: "cache-set (Promoted) is asked to run on node2",
       },
     ]);
   });

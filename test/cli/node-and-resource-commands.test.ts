@@ -149,7 +149,7 @@ describe("resource", () => {
     expect(daemon.changes).toMatchObject([
       { override: { id: "migrate:db", kind: "migrate", target: "db", node: "node2" } },
     ]);
-    expect(out).toContain("db is moved to node2");
+    expect(out).toContain("db is asked to run on node2");
     expect(out).toContain("settled after 0 ms: db is on node2");
   });
 

@@ -114,10 +114,10 @@ describe("what is done by hand", () => {
   test("is told when it ends, by hand or by itself", () => {
     const ids = ["ban:db:node1", "unknown"];
     expect(words({ kind: "remove-overrides", ids })).toEqual([
-      "override-removed: undone: db is banned from node1",
+      "override-removed: db is no longer banned from node1",
     ]);
     expect(words({ kind: "remove-overrides", ids }, 3_600_000)).toEqual([
-      "override-removed: expired: db is banned from node1",
+      "override-removed: the override has expired, so db is no longer banned from node1",
     ]);
   });
 

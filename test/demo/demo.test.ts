@@ -168,9 +168,9 @@ function expectWhole(text: string): void {
   expect(standby?.body).toContain(`undone: ${next} is in standby`);
 
   const target = /to (node\d) by hand/.exec(migrate?.title ?? "")?.[1] ?? "nobody";
-  expect(migrate?.body).toContain(`web is moved to ${target} until`);
+  expect(migrate?.body).toContain(`web is asked to run on ${target} until`);
   expect(migrate?.body).toContain(`now ${target} answers`);
-  expect(migrate?.body).toContain(`undone: web is moved to ${target}`);
+  expect(migrate?.body).toContain(`undone: web is asked to run on ${target}`);
   // The last status has no override left to list.
   expect(migrate?.body).not.toContain("Set by hand");
   expect(migrate?.body).toMatch(new RegExp(`web-server +Started +${target}`));

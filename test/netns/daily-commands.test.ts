@@ -173,11 +173,15 @@ describe.skipIf(lacks(NAMESPACES))(
 
     test("what is stopped stays stopped until it is started", async () => {
       const stopped = await told("resource", "stop", "work", "--reason", "upgrade", "--wait");
-      expect(stopped).toMatch(/^work is stopped\n {2}stop {2}work {2}on node\d.*\n→ to undo it: /);
+      expect(stopped).toMatch(
+        /^work is asked to stay stopped\n {2}stop {2}work {2}on node\d.*\n→ to undo it: /,
+      );
       expect(stopped).toMatch(/settled after .*: work is stopped\n$/);
       expect(await work()).toMatchObject({ role: "Stopped", nodes: [], targetRole: "Stopped" });
       const started = await told("resource", "start", "work", "--wait");
-      expect(started).toMatch(/^undone: work is stopped\nsettled after .*: work runs on node\d\n$/);
+      expect(started).toMatch(
+        /^undone: work is asked to stay stopped\nsettled after .*: work runs on node\d\n$/,
+      );
       expect(await work()).toMatchObject({ role: "Started" });
     });
 

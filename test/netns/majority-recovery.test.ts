@@ -65,7 +65,9 @@ test.skipIf(lacks(NAMESPACES))(
 
     await succeeds(node4, "node", "remove", "node3", "--yes");
     for (const node of [node1, node2]) boot(node);
-    expect(await untilStatus(node4, "paceline node acknowledge node1")).toContain("db is stopped");
+    expect(await untilStatus(node4, "paceline node acknowledge node1")).toContain(
+      "db is asked to stay stopped",
+    );
     await untilStatus(node2, "4 of 4 votes");
     expect(readFileSync(node1.configFile, "utf8")).not.toContain("10.77.0.3");
   },

@@ -76,6 +76,6 @@ outage("an operator chooses between two forced sides", { timeout: 180_000 }, asy
   boot(node2);
   for (const node of [node1, node2]) await untilStatus(node, "paceline node choose-state NODE");
   await succeeds(node1, "node", "choose-state", "node2", "--yes");
-  await untilStatus(node2, 'the override "db is stopped"');
+  await untilStatus(node2, 'the override "db is asked to stay stopped"');
   await untilStatus(node1, "2 of 2 votes");
 });

@@ -56,7 +56,7 @@ describe("the returning node", () => {
     expect(savedOn(pair, "node1")).toMatchObject([
       { definition: `${pair.text}# alone\n`, overrides: [{ id: "stop:db" }] },
     ]);
-    const changes = ["definition 2 by bob", 'the override "db is stopped"'];
+    const changes = ["definition 2 by bob", 'the override "db is asked to stay stopped"'];
     const report = [
       { code: "STATE_SET_ASIDE", severity: "error", values: { node: "node1", changes } },
     ];

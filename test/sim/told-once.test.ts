@@ -45,10 +45,10 @@ test("a monitor that fails", () => {
 
 test("a move by hand, with who wants it and why", () => {
   const told = toldOf(moveAway);
-  const [, to] = /is moved to (node\d)/.exec(told[0] ?? "") ?? [];
+  const [, to] = /is asked to run on (node\d)/.exec(told[0] ?? "") ?? [];
   expect(told).toEqual([
-    `DC info override-set: r1 is moved to ${to}, by jo: a new disk`,
-    `DC info plan: transition N (r1 is moved to ${to}): move r1 node1 -> ${to}`,
+    `DC info override-set: r1 is asked to run on ${to}, by jo: a new disk`,
+    `DC info plan: transition N (r1 is asked to run on ${to}): move r1 node1 -> ${to}`,
     "node1 info operation-done: r1 stopped in N ms",
     `${to} info operation-done: r1 started in N ms`,
     "DC info settled: nothing is left to do",
@@ -64,7 +64,9 @@ test("the history says who wanted what, too, before what came of it", () => {
   cluster.runFor(10_000);
   const reply = asked(cluster, { method: "timeline", limit: 100 });
   const told = JSON.stringify(reply).match(/"message":"[^"]*"/g) ?? [];
-  const moved = told.findIndex((each) => /r1 is moved to node\d, by jo: a new disk/.test(each));
+  const moved = told.findIndex((each) =>
+    /r1 is asked to run on node\d, by jo: a new disk/.test(each),
+  );
   expect(moved).toBeGreaterThanOrEqual(0);
   expect(told.slice(moved).some((each) => each.includes("r1 stopped on node1"))).toBe(true);
   expect(told).toContain('"message":"definition 2 is in force, by ann: a remark"');

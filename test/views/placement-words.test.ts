@@ -139,6 +139,6 @@ test("what somebody set by hand is told in words, not by an id", () => {
     undefined,
     createPaint(false),
   );
-  expect(text).toContain("INFINITY against 0 on a (web is moved to b)");
+  expect(text).toContain("INFINITY against 0 on a (web is asked to run on b)");
   expect(text).not.toContain("migrate:web");
 });

@@ -117,7 +117,7 @@ export const CLUSTER_ENTRIES = {
       `a forced takeover undid changes that only ${node} had: ${changes.join("; ")}`,
     remedy: ({ node, directory }) =>
       `they are saved on ${node} in ${directory}; repeat those that you need, then: paceline node acknowledge ${node}`,
-    example: { node: "node2", directory: "DIRECTORY", changes: ["web is stopped"] },
+    example: { node: "node2", directory: "DIRECTORY", changes: ["web is asked to stay stopped"] },
   }),
   TAKEOVER_UNRECORDED: entry<{ nodes: readonly string[] }>({
     severity: "error",

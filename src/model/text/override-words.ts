@@ -8,29 +8,38 @@ function serverWords(target: string): string {
   return `${server} of ${service}`;
 }
 
-/** An override in words: `node1 is in standby`, `web is banned from node2`. */
-export function overrideWords({ kind, target, node = "?", role }: Override): string {
+/** An override in words: `node1 is in standby`. It says what is asked, since the result may differ. */
+export function overrideWords(override: Override): string {
+  return overrideParts(override).join(" is ");
+}
+
+/** What is true once an override is gone: `node1 is no longer in standby`. */
+export function endedOverrideWords(override: Override): string {
+  return overrideParts(override).join(" is no longer ");
+}
+
+function overrideParts({ kind, target, node = "?", role }: Override): [who: string, what: string] {
   const who = role === undefined || role === "Started" ? target : `${target} (${role})`;
   const site = targetedSite(target);
   switch (kind) {
     case "standby":
-      return `${site === undefined ? target : `site ${site}`} is in standby`;
+      return [site === undefined ? target : `site ${site}`, "in standby"];
     case "maintenance":
-      return `${target} is in maintenance`;
+      return [target, "in maintenance"];
     case "migrate":
-      return `${who} is moved to ${node}`;
+      return [who, `asked to run on ${node}`];
     case "ban":
-      return `${who} is banned from ${node}`;
+      return [who, `banned from ${node}`];
     case "stop":
-      return `${target} is stopped`;
+      return [target, "asked to stay stopped"];
     case "start":
-      return `${target} is started`;
+      return [target, "asked to run"];
     case "drain":
-      return `server ${serverWords(target)} is drained`;
+      return [`server ${serverWords(target)}`, "drained"];
     case "disable":
-      return `server ${serverWords(target)} is disabled`;
+      return [`server ${serverWords(target)}`, "disabled"];
     case "unmanage":
-      return `${target} is unmanaged`;
+      return [target, "unmanaged"];
   }
 }
 

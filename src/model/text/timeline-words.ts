@@ -10,7 +10,7 @@ import type { TimelineFact, Undone } from "../reports/timeline-fact.ts";
 import { changesWords } from "./change-words.ts";
 import { listed } from "./obstacles.ts";
 import { doneWords } from "./operation-words.ts";
-import { overrideWords } from "./override-words.ts";
+import { endedOverrideWords, overrideWords } from "./override-words.ts";
 
 const UNDONE: Words<Undone> = {
   BLOCKED: ({ resource }) => `${resource} is blocked`,
@@ -71,8 +71,9 @@ const WORDS: Words<TimelineFact> = {
   AGENT_WARNING: ({ resource, node, text }) => `${resource} on ${node}: ${text}`,
   OVERRIDE_SET: ({ override }) =>
     `${overrideWords(override)}, by ${override.author}${remarks(override)}`,
-  OVERRIDE_REMOVED: ({ override }) => `undone: ${overrideWords(override)}`,
-  OVERRIDE_EXPIRED: ({ override }) => `expired: ${overrideWords(override)}`,
+  OVERRIDE_REMOVED: ({ override }) => endedOverrideWords(override),
+  OVERRIDE_EXPIRED: ({ override }) =>
+    `the override has expired, so ${endedOverrideWords(override)}`,
   TICKET_SET: ({ ticket, author }) =>
     `${ticketWords(ticket)}${author === undefined ? "" : `, by ${author}`}`,
   CLUSTER_RECOVERED: ({ survivors, stateOf, off, author }) =>

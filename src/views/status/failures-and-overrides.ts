@@ -36,7 +36,7 @@ export function overrideText(override: Override): string {
   return plain(overrideWords(override));
 }
 
-/** Says whether an override is stale, or whether a requested move has completed. */
+/** Says whether an override is stale, or where a resource runs that is asked to move. */
 function overrideProgress(override: ListedOverride, report: StatusReport): string {
   if (override.isStale) return "has no effect: its target is no longer defined";
   if (override.kind !== "migrate") return "";
@@ -45,8 +45,11 @@ function overrideProgress(override: ListedOverride, report: StatusReport): strin
       [each.id, each.resource, each.group, each.clone].includes(override.target) &&
       (override.role !== "Promoted" || each.role === "Promoted"),
   );
-  const there = of.length > 0 && of.every((each) => each.nodes.includes(override.node ?? ""));
-  return there ? "done" : "not there yet";
+  const nodes = [...new Set(of.flatMap((each) => each.nodes))];
+  if (nodes.length === 0)
+    return override.role === "Promoted" ? "none is promoted" : "it does not run";
+  if (nodes.some((node) => node !== override.node)) return plain(`it is on ${nodes.join(", ")}`);
+  return of.every((each) => each.nodes.length > 0) ? "it is there" : "only part of it is there";
 }
 
 function expiryText(override: Override, now: WallTime): string {
