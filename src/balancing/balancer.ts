@@ -89,6 +89,13 @@ export class Balancer implements Machine<BalancerInput, BalancerOutput> {
     return this.#reach.nextDeadline() !== undefined;
   }
 
+  /** The checks of the servers that have had no result. */
+  withoutResult(): NonNullable<ServerSettings["check"]>[] {
+    return [...this.#groups.values()].flatMap(([{ service, server }]) =>
+      this.#services.get(service)?.isChecked(server.name) ? [] : (server.check ?? []),
+    );
+  }
+
   step(now: Instant, input: BalancerInput): readonly BalancerOutput[] {
     switch (input.kind) {
       case "configure":

@@ -13,6 +13,7 @@ import { commitMoved } from "./definition/moved-nodes.ts";
 import type { Fencing } from "./fencing/fencing.ts";
 import { reconcileAttachment } from "./leadership/coordinator-link.ts";
 import type { Leadership } from "./leadership/node-leadership.ts";
+import { isAtRest } from "./member-work.ts";
 import { receive } from "./message-dispatch.ts";
 import type { NodeParts } from "./node-parts.ts";
 import type { LinkTable } from "./peers/link-table.ts";
@@ -44,7 +45,7 @@ export class CoordinatorRole {
     }
     reconcileAttachment(node, parts.leadership.attachment, planning.executor, parts);
     takeEvents(parts);
-    if (planning.coordinator.settled && requests.handler.isWaitedFor) {
+    if (requests.handler.isWaitedFor && isAtRest(parts)) {
       node.events.add("requests", { kind: "settled" });
       takeEvents(parts);
     }

@@ -274,6 +274,7 @@ function receiveReport(
       break;
     case "done": {
       const { key, ok } = message;
+      parts.requests.cleanups.answered(from, key, ok);
       if (
         parts.fencing.watchdogWaits.answered(key, ok) ||
         parts.fencing.unfencing.answered(from, message)

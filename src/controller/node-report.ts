@@ -22,6 +22,7 @@ import { conflictWarnings } from "./definition/state-conflict.ts";
 import { stateWarnings } from "./definition/state-recovery.ts";
 import { graceWarnings, withGrace } from "./grace-report.ts";
 import { bootWarnings } from "./host/boot-starts.ts";
+import { isAtRest, memberWork } from "./member-work.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { elsewhereWarnings, nameConflictWarning } from "./peers/duplicate-name.ts";
 import { noQuorumPolicyOf, policyNow } from "./peers/effective-policy.ts";
@@ -39,9 +40,7 @@ import { buildReport } from "./reports/status-report-builder.ts";
 import type { CollectedStatus } from "./state/collected-status.ts";
 import { placementsByPrimitive } from "./state/placed-instances.ts";
 import { savedStateWarnings } from "./takeover/saved-states.ts";
-
-/** Covers all retained entries. */
-const TIMELINE_LOOK_BACK = 500;
+import { TIMELINE_LOOK_BACK } from "./timeline/recent-faults.ts";
 
 /**
  * The question whose plan the status shows. It is answered even while the coordinator waits, and
@@ -69,11 +68,14 @@ function nodesWithoutStatus({ node, peers, planning }: NodeParts): string[] {
   return [...there].filter(lacksStatus).sort();
 }
 
-/** The status as this node knows it, with a plan where there is one. Its health does not depend on the figures. */
+/**
+ * The status as this node knows it, with a plan where there is one. The report from which incidents are judged is
+ * not complete: it lacks the figures, and the members' own work, which must not make an outage look transient.
+ */
 export function statusReport(
   parts: NodeParts,
   plan: Plan | undefined,
-  { withFigures } = { withFigures: true },
+  { isComplete } = { isComplete: true },
 ): StatusReport {
   const { node } = parts;
   const activeDefinition = parts.definition.active;
@@ -108,12 +110,14 @@ export function statusReport(
     blocks: parts.blocks.list(),
     mayStillRun: (name) => remnantNames(remnantsOn(parts, name)),
     nextTry: (primitive) => parts.retries.nextTry(primitive),
-    transition: transitionReport(parts),
+    transition: isComplete
+      ? withMemberWork(parts, transitionReport(parts))
+      : transitionReport(parts),
     timeline: timeline.slice(-TIMELINE_LOOK_BACK),
     histories: new ResourceHistories(timeline),
-    ...(withFigures && { drills: lastDrills(timeline) }),
+    ...(isComplete && { drills: lastDrills(timeline) }),
     longest: (resource, operation) => node.incidents.times.longest(resource, operation),
-    ...(active && withFigures ? failovers(node, parts.planning.coordinator.status) : {}),
+    ...(active && isComplete ? failovers(node, parts.planning.coordinator.status) : {}),
     warnings: [
       ...warnings(parts, coordinatorName),
       ...leaveWarnings(node, parts.planning.coordinator.status, plan),
@@ -229,6 +233,12 @@ function transitionReport(parts: NodeParts): TransitionReport {
     ...(first && { waitsFor: withoutResources(first) }),
     ...(holds.length > 0 && { holds }),
   };
+}
+
+function withMemberWork(parts: NodeParts, transition: TransitionReport): TransitionReport {
+  if (!parts.planning.coordinator.settled || isAtRest(parts)) return transition;
+  const running = memberWork(parts);
+  return { ...transition, state: "running", total: transition.total + running.length, running };
 }
 
 function withoutResources({ resources: _, ...hold }: Hold): Hold {

@@ -10,6 +10,8 @@ import { AddressTurns } from "./definition/moved-nodes.ts";
 import { OfflineSettings } from "./definition/offline-settings.ts";
 import { ExitSequence } from "./exit-sequence.ts";
 import { FencingOrder } from "./fencing/fencing-order.ts";
+import { FirstChecks } from "./host/first-checks.ts";
+import { isAtRest } from "./member-work.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { ServedShares } from "./peers/claim-delay.ts";
 import { DrillSchedule } from "./planning/drill-schedule.ts";
@@ -42,6 +44,7 @@ export const PART_TABLE: readonly Row[] = [
   machine("lrm", ({ planning }) => [planning.executor]),
   machine("checks", ({ host }) => [host.checks]),
   machine("balancer", ({ balancing }) => [balancing]),
+  ({ node, host, balancing }) => new FirstChecks(node, [host.checks, balancing]),
   ({ host }) => host.addresses,
   ({ node, peers, definition }) => new AddressTurns(node, peers.listening, definition),
 
@@ -82,7 +85,7 @@ export const PART_TABLE: readonly Row[] = [
   ({ node, planning }) => new ProbeMarks(node, planning.coordinator),
   // Admission needs the versions of all nodes, and reports this node's mark.
   ({ admission }) => admission,
-  ({ node, planning }) => new ChangeWatcher(node, () => planning.coordinator.settled),
+  (parts) => new ChangeWatcher(parts.node, () => isAtRest(parts)),
   ({ takeover }) => takeover,
   ({ node, planning }) => new ServedShares(node, planning.coordinator),
   ({ node, planning }) => new WitnessDrain(node, planning.coordinator),
@@ -124,6 +127,8 @@ export const PART_TABLE: readonly Row[] = [
 
   // The parts above may have changed the view, or sent messages to this node.
   (parts) => new CoordinatorRole(parts),
+  // The last answer may be this node's own.
+  ({ requests }) => requests.cleanups,
   // It waits for the cluster to settle, which any row above may have caused.
   ({ node, definition, planning }) =>
     new LossForesight(node, definition.store, planning.coordinator),

@@ -2,16 +2,17 @@ import { carriedOver } from "../cib/carried-state.ts";
 import type { ControlReply, ControlRequest } from "../model/reports/control.ts";
 import { managedBlocks } from "./blocks/managed-blocks.ts";
 import { coordinatorOf, isDc, isQuorate } from "./contracts/node-facts.ts";
-import { ok } from "./contracts/replies.ts";
+import { ok, type Respond } from "./contracts/replies.ts";
 import { chooseState } from "./definition/state-conflict.ts";
 import { recover } from "./definition/state-recovery.ts";
 import { forecastKey, liveWorld } from "./live-world.ts";
+import { isAtRest } from "./member-work.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { statusQuestion, statusReport } from "./node-report.ts";
 import { allRemnants } from "./remnants/remnants.ts";
 import { lastRuns } from "./reports/last-runs.ts";
 import { coordinatorAttribute } from "./requests/attribute-requests.ts";
-import { cleanup } from "./requests/cleanup-requests.ts";
+import { type CleanupRequest, Cleanups } from "./requests/cleanup-requests.ts";
 import { handleDrillRequest } from "./requests/drill-requests.ts";
 import { handleFailRequest } from "./requests/fail-requests.ts";
 import { handleFenceRequest } from "./requests/fence-requests.ts";
@@ -26,7 +27,11 @@ import { fencingLimit } from "./settings/fencing-limit.ts";
 import { acknowledgeState } from "./takeover/saved-states.ts";
 
 export function makeRequests(parts: NodeParts): Requests {
-  return new Requests(routerPorts(parts), requestPorts(parts));
+  return new Requests(
+    routerPorts(parts),
+    requestPorts(parts),
+    new Cleanups(parts.node, parts.planning.coordinator.status),
+  );
 }
 
 function routerPorts(parts: NodeParts): RouterPorts {
@@ -70,17 +75,16 @@ function isEarlyFor({ node, definition, planning }: NodeParts, request: ControlR
 }
 
 function cleanUpParts(
-  { node, definition: { active }, planning: { coordinator }, fencing, blocks }: NodeParts,
-  resource: string | undefined,
-  target: string | undefined,
-): ReturnType<RequestPorts["cleanup"]> {
+  { node, definition: { active }, planning: { coordinator }, fencing, blocks, requests }: NodeParts,
+  { resource, node: target }: CleanupRequest,
+  respond: Respond,
+): void {
   const wanted = resource === undefined ? undefined : active.expand(resource);
   fencing.overlaps.acknowledge(wanted, target);
-  const cleaned = cleanup(node, active, coordinator.status, resource, target);
+  requests.cleanups.begin(active, resource, target, respond);
   const { policy } = active.policy(node.cib, node.wall());
   for (const block of managedBlocks(blocks.find(wanted, target), policy, coordinator))
     blocks.unblock(block);
-  return cleaned;
 }
 
 export function requestPorts(parts: NodeParts): RequestPorts {
@@ -120,10 +124,10 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     ...forecastPorts(parts),
     refuseSettings: (next) => refuseSettings(runningCluster(parts), next),
     lastRuns: (instances) => lastRuns(coordinator.status, instances),
-    settled: () => coordinator.settled,
+    settled: () => isAtRest(parts),
     remnants: () => allRemnants(parts),
     propose: (command, done) => node.events.propose(command, done),
-    cleanup: (resource, target) => cleanUpParts(parts, resource, target),
+    cleanup: (request, respond) => cleanUpParts(parts, request, respond),
     confirmStopped: (ids, author) => parts.blocks.confirm(ids, author),
     fail: (request, respond) => handleFailRequest(node, coordinator.status, request, respond),
     acknowledgeState: (request, respond) =>

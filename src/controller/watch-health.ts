@@ -76,7 +76,7 @@ function resourceFacts({ node }: NodeParts): ResourceFacts {
 function judge(parts: NodeParts, plan: Plan | undefined, isSettled: boolean): void {
   const { node, reports } = parts;
   try {
-    const report = statusReport(parts, plan, { withFigures: false });
+    const report = statusReport(parts, plan, { isComplete: false });
     const incidents = node.incidents.timeline.state();
     node.incidents.judged(
       node.wall(),

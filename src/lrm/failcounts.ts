@@ -38,6 +38,11 @@ export function incremented(value: string | undefined, fatal: boolean): string {
   return count + 1 >= INFINITY_SCORE ? INFINITY_TEXT : String(count + 1);
 }
 
+/** The instance whose failures an attribute records, if it does. */
+export function failedInstanceOf(attribute: string): string | undefined {
+  return /^(?:fail-count|last-failure)-([^#]+)#/.exec(attribute)?.[1];
+}
+
 /** The attributes of a resource's failures, or of one operation's. */
 export function isFailureAttribute(
   name: string,

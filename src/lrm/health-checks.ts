@@ -79,6 +79,13 @@ export class HealthChecks {
     }));
   }
 
+  /** The checks that have had no result with their present settings. */
+  withoutResult(): CheckSettings[] {
+    return [...this.#states.values()].flatMap(({ settings, value }) =>
+      value === undefined ? settings : [],
+    );
+  }
+
   step(now: Instant, input: ChecksInput): readonly ChecksOutput[] {
     switch (input.kind) {
       case "configure":

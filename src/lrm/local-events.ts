@@ -53,6 +53,12 @@ export type LocalInput =
     }
   /** How this node sees the servers of every service. */
   | { readonly kind: "set-services"; readonly services: readonly ServiceStatus[] }
+  /** The checks of this definition have begun. With `timeoutMs`, some have no result yet. */
+  | {
+      readonly kind: "first-checks";
+      readonly version: number;
+      readonly timeoutMs: Millis | undefined;
+    }
   /** Resources that an earlier daemon started and did not stop. They are probed before being reported. */
   | { readonly kind: "remembered"; readonly resources: readonly StartedResource[] }
   /** Announces the addresses of these instances again; by default, all that are up here. */

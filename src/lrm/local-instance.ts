@@ -162,6 +162,13 @@ export class LocalInstance {
     return this.run?.isLocalProbe === true || this.queue.some(({ isLocalProbe }) => isLocalProbe);
   }
 
+  /** The next operation that the node itself has requested. Announcements repeat, and have no result. */
+  get ownRequest(): OperationRequest | undefined {
+    const { run } = this;
+    return (run !== undefined && !run.overdue && isOwnWork(run) ? run : this.queue.find(isOwnWork))
+      ?.request;
+  }
+
   /** Removes and returns the queued requests from a DC. */
   dropAsked(): OperationRequest[] {
     const asked = this.queue.filter(({ own }) => !own);
@@ -222,6 +229,10 @@ export class LocalInstance {
       keys.push(run.request.key);
     }
   }
+}
+
+function isOwnWork({ own, request }: Pick<NextRun, "own" | "request">): boolean {
+  return own && request.operation !== "announce";
 }
 
 export function monitorLabel(operation: string, intervalMs: number): string {

@@ -153,6 +153,9 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       case "set-services":
         this.#outputs.say(this.#records.takeOver(input));
         break;
+      case "first-checks":
+        this.#records.ownWork.setChecks(input.version, input.timeoutMs);
+        break;
       case "remembered":
         this.#active.recall(input.resources);
         adoptRuns(this.#instances, input.resources);
@@ -293,6 +296,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       const next = isFree ? instance.takeNext(this.#now, isAllowed) : undefined;
       if (next?.request.operation === "monitor") monitors++;
       if (next !== undefined) commands.push(...this.#begin(instance, next));
+      this.#records.ownWork.follow(instance);
       instance.rest();
     }
     // Update the guardian before any agent runs, and only once, since its list may be long.

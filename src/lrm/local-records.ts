@@ -23,6 +23,7 @@ import type { AgentRun } from "./local-instance.ts";
 import type { AgentEnvironment } from "./ocf-environment.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 import { hasFailed, isUnrecorded, OperationHistory } from "./operation-history.ts";
+import { OwnWork } from "./own-work.ts";
 
 export interface LocalRecordsOptions {
   readonly node: string;
@@ -41,6 +42,7 @@ type EndedRun = Pick<AgentRun, "request" | "callId" | "startedAt">;
  */
 export class LocalRecords {
   readonly agents: AgentKnowledge;
+  readonly ownWork: OwnWork;
   readonly #options: LocalRecordsOptions;
   readonly #history = new OperationHistory();
   readonly #attributes = new Map<string, string>();
@@ -54,6 +56,7 @@ export class LocalRecords {
   constructor(options: LocalRecordsOptions) {
     this.#options = options;
     this.agents = new AgentKnowledge(options.environment);
+    this.ownWork = new OwnWork(options.wallClock, () => this.markChanged());
   }
 
   status(inFlight: readonly string[]): LocalStatus {
@@ -66,6 +69,7 @@ export class LocalRecords {
       history: this.#history.snapshot(),
       inFlight,
       ...(this.#unprobed.size > 0 && { unprobed: [...this.#unprobed.values()] }),
+      ...this.ownWork.status(),
       ...(timeouts === undefined ? {} : { timeouts }),
       ...(this.#services.length === 0 ? {} : { services: this.#services }),
     };

@@ -33,6 +33,8 @@ const STATUS = {
   history: listOf(isHistory),
   inFlight: listOf(isText),
   unprobed: optional(listOf(has({ resource: isText }))),
+  ownWork: optional(listOf(has({ operation: isText, since: isNumber, timeoutMs: isNumber }))),
+  checksVersion: optional(isInteger),
 };
 
 /** The required fields of each message type. */

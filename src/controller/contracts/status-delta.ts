@@ -1,6 +1,6 @@
 import { HOST_WARNINGS } from "../../health/host-warnings.ts";
 import { reportAttribute } from "../../model/agents/agent-report.ts";
-import type { AgentTimeouts, LocalStatus } from "../../model/agents/operation.ts";
+import type { AgentTimeouts, LocalStatus, OwnOperation } from "../../model/agents/operation.ts";
 import type { ResourceHistory, StartedAs } from "../../model/cluster/cluster-status.ts";
 import type { ServiceStatus } from "../../model/network/service-health.ts";
 
@@ -18,6 +18,10 @@ export interface StatusDelta {
   readonly inFlight: readonly string[];
   /** The complete list, unless it is empty. */
   readonly unprobed?: readonly StartedAs[];
+  /** The complete list, unless it is empty. */
+  readonly ownWork?: readonly OwnOperation[];
+  /** Present if it changed. */
+  readonly checksVersion?: number;
   /** The complete agent timeouts, if they changed. */
   readonly timeouts?: AgentTimeouts;
   /** The services in which the state of a server changed. */
@@ -71,6 +75,8 @@ export function statusDelta(from: LocalStatus, to: LocalStatus): StatusDelta {
     forgotten,
     inFlight: to.inFlight,
     ...(to.unprobed && { unprobed: to.unprobed }),
+    ...(to.ownWork && { ownWork: to.ownWork }),
+    ...(to.checksVersion !== from.checksVersion && { checksVersion: to.checksVersion ?? 0 }),
     ...(to.timeouts === undefined || to.timeouts === from.timeouts
       ? {}
       : { timeouts: to.timeouts }),
@@ -128,6 +134,7 @@ export function applyDelta(from: LocalStatus, delta: StatusDelta): LocalStatus |
     return undefined;
   }
   const timeouts = delta.timeouts ?? from.timeouts;
+  const checksVersion = delta.checksVersion ?? from.checksVersion;
   const services = changedServices(from.services, delta);
   return {
     node: from.node,
@@ -137,6 +144,8 @@ export function applyDelta(from: LocalStatus, delta: StatusDelta): LocalStatus |
     history: changedHistory(from.history, delta),
     inFlight: delta.inFlight,
     ...(delta.unprobed && { unprobed: delta.unprobed }),
+    ...(delta.ownWork && { ownWork: delta.ownWork }),
+    ...(checksVersion === undefined ? {} : { checksVersion }),
     ...(timeouts === undefined ? {} : { timeouts }),
     ...(services.length === 0 ? {} : { services }),
     ...(from.features === undefined ? {} : { features: from.features }),

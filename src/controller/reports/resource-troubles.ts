@@ -7,6 +7,7 @@ import { readStrayAddress, strayAddressName } from "../../model/network/stray-ad
 import type { TimelineEntry } from "../../model/reports/control.ts";
 import type { ResourceTrouble } from "../../model/reports/status-codes.ts";
 import type { ResourceReport } from "../../model/reports/status-report.ts";
+import { recentFaults } from "../timeline/recent-faults.ts";
 
 /*
  * Problems of a resource that runs in the right place: repeated failures, an ignored monitor failure, a hanging
@@ -73,16 +74,14 @@ function addressConflict(
   return undefined;
 }
 
-/** This many failures within the window count as flapping. */
+/** This many recent failures count as flapping. */
 const FLAPS = 3;
-const FLAP_WINDOW_MS: Millis = 10 * 60_000;
 /** Flapping ends after twice the longest gap between failures, clamped to this range. */
 const CALM_MS = { least: 10_000, most: 5 * 60_000 };
 
 function flapping(row: Row, { wall, timeline }: TroubleSource): ResourceTrouble | undefined {
   if (row.whyStopped?.code === "NO_NODE") return undefined;
-  const faults = timeline
-    .filter((entry) => entry.phase === "fault" && wall - entry.at < FLAP_WINDOW_MS)
+  const faults = recentFaults(timeline, wall)
     .filter((entry) => isOf(row, entry) && !isDegraded(entry))
     .map((entry) => entry.at)
     .sort((a, b) => a - b);

@@ -51,10 +51,7 @@ export interface RequestPorts {
   /** The latest agent results for these instances. */
   lastRuns(instances: readonly string[]): readonly RunReport[];
   propose(command: CibCommand, done: (result: CibResult) => void): void;
-  cleanup(
-    resource: string | undefined,
-    node: string | undefined,
-  ): { resource: string; node: string }[];
+  cleanup(request: Extract<ControlRequest, { method: "cleanup" }>, respond: Respond): void;
   confirmStopped(ids: readonly string[], author: string): { resource: string; node: string }[];
   fail(request: Extract<ControlRequest, { method: "fail" }>, respond: Respond): void;
   acknowledgeState(

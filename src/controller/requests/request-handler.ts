@@ -103,7 +103,7 @@ export class RequestHandler {
         this.#removeOverrides(request.ids, respond);
         break;
       case "cleanup":
-        respond(ok({ cleaned: ports.cleanup(request.resource, request.node) }));
+        ports.cleanup(request, respond);
         break;
       case "confirm-stopped":
         if (!ports.quorate) respond(notQuorate());

@@ -7,6 +7,7 @@ import { BACK_OFF_RESET_MS, type RetryMemory } from "./retry-schedule.ts";
 interface NotedTry extends RetryMemory {
   readonly node: string;
   readonly name: string;
+  readonly resource: string;
 }
 
 /** The order that records a retry. */
@@ -34,12 +35,12 @@ export function outdatedMemories(statuses: CollectedStatus, wall: WallTime): Not
   return notedTries(statuses, wall).filter(({ ageMs }) => ageMs > BACK_OFF_RESET_MS);
 }
 
-function notedTries(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
+export function notedTries(statuses: CollectedStatus, wall: WallTime): NotedTry[] {
   return statuses.memberNames().flatMap((node) =>
     reportsOf(statuses.get(node)?.attributes, RECORDS.retry).map(([key, { round, at }]) => {
       // The clocks of two DCs may differ.
       const ageMs: Millis = Math.max(0, wall - at);
-      return { node, name: RECORDS.retry.of(key).name, round, ageMs };
+      return { node, name: RECORDS.retry.of(key).name, resource: key.split("#")[0]!, round, ageMs };
     }),
   );
 }

@@ -124,7 +124,7 @@ export class OrderExecutor {
     const status = this.#lrm.status();
     this.#reported = status;
     const inFlight = [...status.inFlight, ...held];
-    const told = { ...status, inFlight, features: FEATURES };
+    const told = { checksVersion: 0, ...status, inFlight, features: FEATURES };
     return [...outputs, { kind: "tell", node: from, message: { t: "status", by, status: told } }];
   }
 

@@ -1,4 +1,4 @@
-import type { Millis } from "../../core/units.ts";
+import type { Millis, WallTime } from "../../core/units.ts";
 import type { OperationRecord, ResourceHistory, StartedAs } from "../cluster/cluster-status.ts";
 import type { Feature } from "../cluster/feature.ts";
 import type { AgentName } from "../definition/policy-definition.ts";
@@ -136,6 +136,14 @@ export interface GuardEntry extends GuardCall {
 /** Timeouts that agents advertise, in milliseconds: by `class:provider:type` and operation. */
 export type AgentTimeouts = Readonly<Record<string, Readonly<Record<string, Millis>>>>;
 
+/** An operation that a node runs or has queued without an order. The first round of its checks has no resource. */
+export interface OwnOperation {
+  readonly operation: string;
+  readonly resource: string | null;
+  readonly since: WallTime;
+  readonly timeoutMs: Millis;
+}
+
 /** A node's own status. It is sent to a new DC, and again after each change. */
 export interface LocalStatus {
   readonly node: string;
@@ -148,6 +156,10 @@ export interface LocalStatus {
   readonly unprobed?: readonly StartedAs[];
   /** Keys of running and queued requests. A full status also includes deferred ones. */
   readonly inFlight: readonly string[];
+  /** Since 0.5: the work whose results the node has yet to report; absent if there is none. */
+  readonly ownWork?: readonly OwnOperation[];
+  /** Since 0.5: the last version of the definition whose checks the node has begun; 0 before the first. */
+  readonly checksVersion?: number;
   /** The timeouts that local agents advertise; absent until one has been read. */
   readonly timeouts?: AgentTimeouts;
   /** This node's view of the servers of each service; absent without services. */

@@ -129,6 +129,8 @@ export type OperatorFact =
       readonly off: readonly string[];
       readonly author: string;
     }
+  /** The earlier faults of these instances, on one node or on all, no longer count as repeated failures. */
+  | { readonly code: "CLEANED_UP"; readonly resources: readonly string[]; readonly node?: string }
   | { readonly code: "TRACE_BEGUN"; readonly trace: AgentTrace }
   | { readonly code: "TRACE_ENDED"; readonly resource: string }
   | ({ readonly code: "DEFINITION_APPLIED" } & Pick<

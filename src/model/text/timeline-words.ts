@@ -78,6 +78,8 @@ const WORDS: Words<TimelineFact> = {
     `${ticketWords(ticket)}${author === undefined ? "" : `, by ${author}`}`,
   CLUSTER_RECOVERED: ({ survivors, stateOf, off, author }) =>
     `${author} recovered the cluster on ${survivors.join(", ")} with the state of ${stateOf}, without ${off.join(", ")}`,
+  CLEANED_UP: ({ resources, node }) =>
+    `a cleanup cleared the failures of ${resources.join(", ")}${node === undefined ? "" : ` on ${node}`}`,
   TRACE_BEGUN: ({ trace }) => `${traceWords(trace)}, by ${trace.author}${remarks(trace)}`,
   TRACE_ENDED: ({ resource }) => `${resource} is no longer traced`,
   DEFINITION_APPLIED: ({ version, author, comment }) => {
