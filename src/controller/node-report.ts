@@ -222,11 +222,12 @@ function transitionReport(parts: NodeParts): TransitionReport {
   const holds = [...parts.holds.list(policy), ...ofMembers];
   const first = holds.find(isDelaying);
   const total = coordinator.plan?.actions.length ?? 0;
+  const open = coordinator.runner.openActions ?? running.length;
   return {
     state: coordinator.settled || node.by === undefined ? "idle" : first ? "waiting" : "running",
     id: coordinator.transitionId === 0 ? null : coordinator.transitionId,
     startedAt: coordinator.settled ? null : (node.incidents.startedAt ?? null),
-    done: coordinator.settled ? total : Math.max(0, total - running.length),
+    done: coordinator.settled ? total : Math.max(0, total - open),
     total,
     running,
     waitingFor: (first && holdWords(first)) ?? null,

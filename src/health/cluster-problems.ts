@@ -32,7 +32,10 @@ function noQuorum(report: StatusReport): Problem {
     ? "repair the link of this node first, as shown below: the other nodes may still be serving clients"
     : quorumAdvice(report);
   const down = canManageResources(report) ? [] : unserved(report.resources, report);
-  return problem("NO_QUORUM", { ...report.quorum, advice }, { down });
+  const missing = report.nodes
+    .filter(({ votes, state }) => votes > 0 && (state === "offline" || state === "unclean"))
+    .map(({ name }) => name);
+  return problem("NO_QUORUM", { ...report.quorum, missing, advice }, { down });
 }
 
 /** Whether one of the reporting node's own links is unusable. */

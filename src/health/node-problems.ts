@@ -1,7 +1,7 @@
 import type { Contact, NodeReason } from "../model/reports/status-codes.ts";
 import type { NodeReport, StatusReport } from "../model/reports/status-report.ts";
 import { contactAdvice } from "../model/text/contact-words.ts";
-import { nodeWords } from "../model/text/status-words.ts";
+import { nodeList, nodeWords } from "../model/text/status-words.ts";
 import type { Problem } from "./problem.ts";
 import { problem } from "./problem.ts";
 
@@ -10,7 +10,7 @@ const ON_PURPOSE: ReadonlySet<NodeReason["code"]> = new Set(["LEFT"]);
 
 export function nodeProblems(row: NodeReport, report: StatusReport): Problem[] {
   const { name: node, why } = row;
-  const detail = nodeDetail(row);
+  const detail = (why && nodeList(why)) ?? row.detail;
   switch (row.state) {
     case "unclean": {
       const state =
@@ -91,13 +91,14 @@ export function quorumAdvice(report: StatusReport): string {
     if (absent.some(isAlive) || definition === null) return restore;
     return `${restore}; if all of them are off for good: paceline cluster recover`;
   }
-  return `${restore}; if one is off for good${confirmAdvice(report, "NODE")}`;
+  const only = absent.length === 1 ? absent[0]!.name : undefined;
+  return `${restore}; if ${only ?? "one"} is off for good${confirmAdvice(report, only ?? "NODE")}`;
 }
 
 /** A fenced node may be booting. It may also be off, even after a boot if its device carried out an `off` late. */
 function powerAdvice({ name, why }: NodeReport): string | undefined {
   if (why?.code !== "FENCED" || !why.hasPowerDevice) return undefined;
-  return `if it has no power and should run: paceline fence on ${name}; otherwise, on ${name}: systemctl status paceline`;
+  return `it may be booting; if it has no power and should run: paceline fence on ${name}`;
 }
 
 function adviceFor(node: NodeReport): string | undefined {

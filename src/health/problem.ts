@@ -21,8 +21,8 @@ export interface Problem {
   readonly down?: readonly string[];
   /** The cluster is working on it, or the definition asks for it. `--wait` does not fail for it. */
   readonly isExpected?: boolean;
-  /** The stopped resource and the reason. Problems with the same reason are merged. */
-  readonly stopped?: { readonly row: ResourceReport; readonly reason: string };
+  /** Its text for any instances. Problems that share a cause have equal texts, and are merged. */
+  readonly textFor?: (names: readonly string[]) => string;
 }
 
 export function problem<Code extends ProblemCode>(

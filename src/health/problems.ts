@@ -12,6 +12,16 @@ import { serviceProblems } from "./service-problems.ts";
 
 const RANK = { error: 0, warn: 1, info: 2 };
 
+/** While a failover waits, these say why. They precede the resources that wait for it. */
+const CAUSES: ReadonlySet<string> = new Set([
+  ...["STATUS_STALE", "NO_QUORUM", "NO_DC", "NODE_UNCLEAN"],
+  ...["FENCING_HELD", "FENCING_FAILED"],
+]);
+
+function causeRank({ code }: Problem): number {
+  return CAUSES.has(code) ? 0 : 1;
+}
+
 /**
  * Lists the cluster's problems, most severe first. Status, the page, the metrics, incidents and the
  * report all follow from this list. It needs only a status report, which may come from an older DC.
@@ -26,10 +36,10 @@ export function findProblems(report: StatusReport): readonly Problem[] {
     ...reportedProblems(report),
     ...failoverProblems(report),
   ];
-  // The order of finding is kept within a severity: sort is stable.
+  // The order of finding is kept otherwise: sort is stable.
   return found
     .map((each) => withActualImpact(each, report))
-    .sort((a, b) => RANK[a.severity] - RANK[b.severity]);
+    .sort((a, b) => RANK[a.severity] - RANK[b.severity] || causeRank(a) - causeRank(b));
 }
 
 /** The problem of an instance is no outage while another one serves the clients. */

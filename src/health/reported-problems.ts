@@ -25,10 +25,14 @@ export function reportedProblems(report: StatusReport): Problem[] {
 }
 
 /** Whether another problem reports the same in more detail. */
-function isCovered(found: StatusWarning, { resources, services = [] }: StatusReport): boolean {
+function isCovered(
+  found: StatusWarning,
+  { resources, services = [], quorum }: StatusReport,
+): boolean {
   const { code, resource } = found;
   if (code === "blocked")
     return resources.some(({ id, blocked }) => id === resource && blocked !== null);
+  if (code === "unfenceable") return !quorum.quorate;
   if (code !== "FORWARDING") return code === "NO_DC";
   return services.some(({ faults = [] }) => faults.some((fault) => isSameFault(found, fault)));
 }

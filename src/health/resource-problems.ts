@@ -1,9 +1,12 @@
+import { withList } from "../core/listed-text.ts";
 import { spanText } from "../core/span-text.ts";
 import { clockText } from "../core/time-text.ts";
+import { describeExitCode, OCF } from "../model/agents/exit-code.ts";
 import { INFINITY_SCORE } from "../model/definition/score.ts";
 import { isServing } from "../model/reports/serving-instances.ts";
 import type {
   FailcountReport,
+  FailureReport,
   ResourceReport,
   StatusReport,
 } from "../model/reports/status-report.ts";
@@ -21,7 +24,13 @@ import {
   manageCommand,
   TRANSIENT_MAX_MS,
 } from "./report-facts.ts";
-import { banCauses, mergeByReason, missingTicket, stoppedText } from "./stopped-problems.ts";
+import {
+  banCauses,
+  mergeByCause,
+  missingTicket,
+  stoppedDetails,
+  stoppedText,
+} from "./stopped-problems.ts";
 
 /**
  * Lists the resources' problems. `status`, `status --check` and `--wait` all use this list, so they
@@ -32,7 +41,7 @@ export function resourceProblems(report: StatusReport): Problem[] {
     .filter((row) => !isGone(row))
     .flatMap((row) => problemsOf(row, report).map((each): Problem => ({ ...each, rows: [row] })));
   return [
-    ...mergeByReason(found, report),
+    ...mergeByCause(found, report),
     ...unpromotedProblems(report),
     ...unknownProblems(report),
   ];
@@ -57,9 +66,9 @@ function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
     return [problem("BLOCKED", { description: blockedText(resource)!, advice })];
   }
   const found: Problem[] = [];
-  const cause = causeOf(resource, report);
+  const failure = lastFailure(resource, report);
   if (resource.nodes.length > 1) found.push(problem("ACTIVE_TWICE", resource));
-  const state = stateProblem(resource, report, cause);
+  const state = stateProblem(resource, report, failure);
   if (state !== undefined) found.push(state);
   if (resource.orphan && resource.clone === null) found.push(orphanProblem(resource, report));
   return [...found, ...countProblems(resource, found.length > 0, report)];
@@ -69,20 +78,20 @@ function problemsOf(resource: ResourceReport, report: StatusReport): Problem[] {
 function stateProblem(
   resource: ResourceReport,
   report: StatusReport,
-  cause: string,
+  failure: FailureReport | undefined,
 ): Problem | undefined {
   const { id, blocked, failed } = resource;
+  const cause = failureText(failure);
   // One warning covers everything that a node left running.
   if (blocked?.why?.code === "LEFT_ACTIVE") return undefined;
   if (blocked !== null) {
-    const description = `${blockedText(resource)}${cause && `; ${cause}`}`;
+    const description = blockedDetails(resource, failure);
     const advice = resource.nextTry === undefined ? blocked.command : cleanupHelp(resource, report);
     const isExpected = blocked.why?.code === "TICKET_FROZEN";
     return problem("BLOCKED", { description, advice }, { isExpected });
   }
   const observed = observedProblem(resource, report);
-  if (observed !== undefined)
-    return { ...observed, text: `${observed.text}${cause && `; ${cause}`}` };
+  if (observed !== undefined) return { ...observed, text: withList(observed.text, [cause]) };
   if (failed) {
     const isRecovering =
       resource.managed && !resource.failcounts.some(isBarred) && isTransitionRecent(report);
@@ -93,11 +102,14 @@ function stateProblem(
   if (!canManageResources(report)) return undefined;
   if (resource.mayRunOn !== undefined && !resource.failcounts.some(isBarred)) {
     const { severity } = transient(resource, report);
-    return problem("UNREACHABLE", { id, nodes: resource.mayRunOn }, { severity });
+    const nodes = resource.mayRunOn;
+    const problemOf = (names: readonly string[]): Problem =>
+      problem("UNREACHABLE", { names, nodes }, { severity });
+    return { ...problemOf([id]), textFor: (names) => problemOf(names).text };
   }
-  const stopped = stoppedText(resource);
+  const stopped = stoppedDetails(resource);
   if (stopped === null || resource.role !== "Stopped") return pendingProblem(resource, report);
-  return isUnknown(resource) ? undefined : stoppedProblem(resource, stopped, cause, report);
+  return isUnknown(resource) ? undefined : stoppedProblem(resource, stopped, failure, report);
 }
 
 /** The problem that the DC reports in the row. A newer DC may send an unknown code. */
@@ -142,8 +154,8 @@ function cleanupHelp({ resource, nextTry }: ResourceReport, { at }: StatusReport
 
 function stoppedProblem(
   resource: ResourceReport,
-  stopped: string,
-  cause: string,
+  reason: string,
+  failure: FailureReport | undefined,
   report: StatusReport,
 ): Problem {
   const isBanned = banCauses(resource).some(({ code }) => code === "FAILED");
@@ -154,13 +166,28 @@ function stoppedProblem(
     : (ticketHelp ?? `paceline explain ${resource.resource}`);
   // During a transition, most stopped resources are only waiting to be started.
   const waits = isTransitionRecent(report) && !barred;
-  const reason = `${stopped}${barred && cause !== "" ? `; ${cause}` : ""}`;
+  const failed = barred && failure && { operation: failure.operation, cause: failureText(failure) };
+  const problemOf = (names: readonly string[]): Problem =>
+    problem("NOT_RUNNING", { names, reason, advice, ...(failed && { failed }) });
   return {
-    ...problem("NOT_RUNNING", { names: [resource.id], reason, advice }),
+    ...problemOf([resource.id]),
     ...(waits && transient(resource, report)),
     isExpected: waits || ticketHelp !== undefined,
-    stopped: { row: resource, reason },
+    textFor: (names) => problemOf(names).text,
   };
+}
+
+/** Begins with the failure, if that is what blocks the resource. */
+function blockedDetails(row: ResourceReport, failure: FailureReport | undefined): string {
+  const cause = failureText(failure);
+  if (row.blocked?.why?.code !== "FAILED" || failure === undefined)
+    return withList(blockedText(row)!, [cause]);
+  const { operation, node } = failure;
+  const [what, effect] =
+    operation === "stop"
+      ? ["failed to stop", "it may still be active there, so it is not started elsewhere"]
+      : ["has failed", "it is neither restarted nor moved"];
+  return withList(`${row.id} ${what} on ${node}, so it is blocked`, [cause, effect]);
 }
 
 /** Describes why a resource is blocked; null if it is not. */
@@ -208,16 +235,16 @@ export function unpromotedProblems(report: StatusReport): Problem[] {
     });
 }
 
-/** Describes the resource's last failure; empty if there is none. */
-function causeOf({ id, resource, nodes }: ResourceReport, report: StatusReport): string {
-  const failure = report.failures.find(
+function lastFailure(
+  { id, resource, nodes }: ResourceReport,
+  report: StatusReport,
+): FailureReport | undefined {
+  return report.failures.find(
     (each) =>
       each.resource === id ||
       // Nodes record instances of anonymous clones without their number.
       (each.resource === resource && (nodes.length === 0 || nodes.includes(each.node))),
   );
-  if (failure === undefined) return "";
-  return `${failure.operation} on ${failure.node}: ${failureText(failure)}`;
 }
 
 export function isBarred(count: FailcountReport): boolean {
@@ -239,13 +266,18 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
   if (said && isForGood) return [];
   const until = isForGood ? "it is cleaned up" : clockText(Math.min(...ends), report.at);
   const failures = barred.some((count) => count.count >= INFINITY_SCORE)
-    ? "a fatal failure"
+    ? "a failure"
     : `${first.count} failures`;
   const severity = said ? "info" : "warn";
   return [problem("KEPT_OFF", { ...resource, nodes, failures, until }, { severity })];
 }
 
-function failureText(failure: StatusReport["failures"][number]): string {
+/** Empty without a failure. The generic exit code adds nothing to the agent's own reason. */
+function failureText(failure: FailureReport | undefined): string {
+  if (failure === undefined) return "";
+  const { operation, node, rc, exitReason } = failure;
   const result = failureResult(failure);
-  return failure.exitReason === null ? result : `${result} (${failure.exitReason})`;
+  if (exitReason === null) return `${operation} on ${node}: ${result}`;
+  const isGeneric = rc === OCF.genericError && result === describeExitCode(rc);
+  return `${operation} on ${node}: ${isGeneric ? exitReason : `${result} (${exitReason})`}`;
 }

@@ -1,13 +1,17 @@
 import type { ScoreCause } from "../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
-import { stoppedWords } from "../model/text/status-words.ts";
+import { stoppedList, stoppedWords } from "../model/text/status-words.ts";
 import type { Problem } from "./problem.ts";
-import { problem } from "./problem.ts";
 import { isGone } from "./report-facts.ts";
 
 /** Why a resource is stopped although it should run; null if it runs, or is meant not to. */
 export function stoppedText({ whyStopped, stoppedReason }: ResourceReport): string | null {
   return (whyStopped === undefined ? undefined : stoppedWords(whyStopped)) ?? stoppedReason;
+}
+
+/** `stoppedText` with its list. */
+export function stoppedDetails({ whyStopped, stoppedReason }: ResourceReport): string | null {
+  return (whyStopped && stoppedList(whyStopped)) ?? stoppedReason;
 }
 
 /** The causes of a resource's bans, for those that have a specific remedy. */
@@ -31,34 +35,21 @@ export function missingTicket(resource: ResourceReport, report: StatusReport): s
     : `once no other site has it: paceline ticket grant ${ticket.id}`;
 }
 
-/**
- * Merges resources that are stopped for the same reason into one problem, at the position of the
- * first.
- */
-export function mergeByReason(found: readonly Problem[], report: StatusReport): Problem[] {
-  const keyOf = ({ severity, isExpected, stopped }: Problem) =>
-    `${severity} ${isExpected} ${stopped?.reason}`;
-  const alike = new Map<string, ResourceReport[]>();
+/** Merges the problems that have the same cause into one, at the position of the first. */
+export function mergeByCause(found: readonly Problem[], report: StatusReport): Problem[] {
+  const groups = new Map<unknown, Problem[]>();
   for (const each of found) {
-    if (each.stopped === undefined) continue;
-    alike.set(keyOf(each), [...(alike.get(keyOf(each)) ?? []), each.stopped.row]);
+    const { code, severity, isExpected, textFor } = each;
+    const key = textFor ? `${code} ${severity} ${isExpected} ${textFor([])}` : each;
+    groups.set(key, [...(groups.get(key) ?? []), each]);
   }
-  const merged: Problem[] = [];
-  const told = new Set<string>();
-  for (const each of found) {
-    const rows = each.stopped === undefined ? [] : (alike.get(keyOf(each)) ?? []);
-    if (rows.length < 2) merged.push(each);
-    else if (!told.has(keyOf(each))) {
-      told.add(keyOf(each));
-      merged.push({ ...each, rows, text: theyDoNotRun(rows, each.stopped?.reason ?? "", report) });
-    }
-  }
-  return merged;
-}
-
-function theyDoNotRun(rows: readonly ResourceReport[], reason: string, report: StatusReport) {
-  const names = [...new Set(rows.map((row) => (isWhole(row, rows, report) ? row.clone : row.id)))];
-  return problem("NOT_RUNNING", { names: names.map(String), reason, advice: "" }).text;
+  return [...groups.values()].map((alike) => {
+    const { textFor, ...first } = alike[0]!;
+    if (textFor === undefined || alike.length === 1) return first;
+    const rows = alike.flatMap((each) => each.rows ?? []);
+    const names = rows.map((row) => (isWhole(row, rows, report) ? row.clone! : row.id));
+    return { ...first, rows, text: textFor([...new Set(names)]) };
+  });
 }
 
 /** Whether `rows` includes every instance of the clone, so that the clone can be named instead. */

@@ -44,6 +44,7 @@ interface Tally {
   readonly expected: number;
   readonly needed: number;
   readonly missing: readonly string[];
+  readonly excused?: readonly string[];
 }
 
 export function judgeQuorum(question: QuorumQuestion): QuorumVerdict {
@@ -88,7 +89,9 @@ function count(question: QuorumQuestion): Tally {
   const expected = sum(counting) + absent;
   const missing = counting.filter((node) => !members.has(node.name)).map((node) => node.name);
   const votes = sum(counting.filter((node) => members.has(node.name)));
-  return { votes, expected, needed: Math.floor(expected / 2) + 1, missing: missing.sort() };
+  const left = nodes.flatMap(({ name, votes }) => (votes > 0 && excused.has(name) ? name : []));
+  const tally = { votes, expected, needed: Math.floor(expected / 2) + 1, missing: missing.sort() };
+  return left.length === 0 ? tally : { ...tally, excused: left };
 }
 
 function isEven(tally: Tally): boolean {

@@ -93,6 +93,11 @@ export class GraphWalk {
     return this.#open === 0;
   }
 
+  /** The number of actions that wait or run. */
+  get open(): number {
+    return this.#open;
+  }
+
   start(id: number): void {
     assert(this.#states.get(id) === "ready", `action ${id} started before it was ready`);
     this.#states.set(id, "running");

@@ -69,6 +69,11 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
     return this.#transition !== undefined;
   }
 
+  /** The number of actions of the transition that wait or run; undefined without one. */
+  get openActions(): number | undefined {
+    return this.#transition?.walk.open;
+  }
+
   /** Returns the actions in flight, oldest first. */
   inFlight(): readonly InFlightAction[] {
     return this.#flights.snapshot();

@@ -31,20 +31,23 @@ describe("config", () => {
     expect(exit).toBe(0);
     expect(out).toContain("valid");
     expect(out).toContain("cluster edge, 2 nodes, 1 resource");
-    expect(out).toMatch(/^longest outage by the timeouts: vip, when it fails: .+ \(\w+ \d+ s\)$/m);
+    expect(out).toMatch(
+      /^down at worst, if every step runs into its timeout .*\n {2}vip .* if it fails: .+ \(\w+ \d+ s\)$/m,
+    );
   });
 
-  test("check names the longest outage, then that of each resource", async () => {
+  test("check lists the worst outage of each resource, the longest first", async () => {
     const more = "  db: { agent: dummy, operations: { start: { timeout: 90s } } }\n";
     const text = GOOD.replace("resources:\n", `resources:\n${more}`);
     writeFileSync(join(dir, "two.yaml"), text);
     const { exit, out, err } = await run(["config", "check", join(dir, "two.yaml")]);
     expect(exit, err).toBe(0);
-    const lines = out.split("\n").filter((line) => /start|longest/.test(line));
+    const lines = out.split("\n").filter((line) => /start/.test(line));
     expect(lines).toEqual([
-      expect.stringMatching(/^longest outage by the timeouts: db, when its node is lost: 1 min/),
-      expect.stringMatching(/^ {2}db +node lost: 1 min 30 s \(start 1 min 30 s\) +failed: /),
-      expect.stringMatching(/^ {2}vip +node lost: 20 s /),
+      expect.stringMatching(
+        /^ {2}db +if its node is lost: 1 min 30 s \(start 1 min 30 s\) +if it fails: /,
+      ),
+      expect.stringMatching(/^ {2}vip +if its node is lost: 20 s /),
     ]);
   });
 

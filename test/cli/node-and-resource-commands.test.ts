@@ -402,6 +402,6 @@ describe("--wait tells what came of it", () => {
     daemon.status = report({ quorum, dc: null, acting: "node1", resources: [down] });
     const { exit, err } = await run("wait 5s --check");
     expect(exit).toBe(1);
-    expect(err).toContain("this side has no quorum: 1 of 3 votes, 2 needed");
+    expect(err).toContain("this side has no quorum [NOT_REACHED]\n  - 1 of 3 votes, 2 needed\n");
   });
 });

@@ -69,7 +69,7 @@ test("status tells on request how long each resource may be down at worst", asyn
   daemon.status = report({ resources: [resource("db", { failover, worstFailover })] });
   expect((await run("status")).out).not.toContain("Down at worst");
   expect((await run("status --verbose")).out).toMatch(
-    /Down at worst\n {2}db {2}node lost: 50 s .*\n\nExpected outage.*\n {2}db {2}node lost: 3\.4 s \(fencing 3 s\) {2}failed: nothing monitors it\n/,
+    /Down at worst, .*\n {2}db {2}if its node is lost: 50 s .*\n\nExpected outage.*\n {2}db {2}if its node is lost: 3\.4 s \(fencing 3 s\) {2}if it fails: nothing monitors it\n/,
   );
 });
 

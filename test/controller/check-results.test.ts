@@ -23,7 +23,9 @@ test("the timeline says which check failed before a resource moves", () => {
   result("node1", [""]);
   const told = pair.timeline.slice(from);
   expect(told[0]).toBe("check app fails on node1");
-  expect(told).toContainEqual(expect.stringMatching(/^transition \d+: move r node1 -> node2$/));
+  expect(told).toContainEqual(
+    expect.stringMatching(/^transition \d+: move r from node1 to node2$/),
+  );
   expect(told.at(-1)).toBe("check app passes on node1");
 });
 

@@ -29,7 +29,7 @@ test("what is wanted and cannot be done is not told as decided", () => {
     2,
     11,
   );
-  expect(told).toEqual(["transition 2: stop web node1 (no quorum)"]);
+  expect(told).toEqual(["transition 2: stop web on node1 (no quorum)"]);
 });
 
 test("a decision that is made again before anything came of it is told once", () => {
@@ -42,8 +42,8 @@ test("a decision that is made again before anything came of it is told once", ()
   recorder.settled(12, []);
   recorder.planned(start, 3, 13);
   expect(told.filter((message) => message.startsWith("transition"))).toEqual([
-    "transition 1: start db node1",
-    "transition 3: start db node1",
+    "transition 1: start db on node1",
+    "transition 3: start db on node1",
   ]);
 });
 

@@ -27,7 +27,7 @@ describe("the log of a DC's plans", () => {
     const log = new PlanLog();
     expect(log.begun(START, 1, "took over")).toMatchObject({
       level: "info",
-      message: "transition 1 (took over): start db node1",
+      message: "transition 1 (took over): start db on node1",
     });
     expect(log.begun(START, 2, "view changed").level).toBe("debug");
     expect(log.settled(2)).toMatchObject([{ event: "settled", message: "nothing is left to do" }]);
@@ -46,7 +46,7 @@ describe("the log of a DC's plans", () => {
 
   test("where something is blocked it is not said that nothing is left to do", () => {
     const log = new PlanLog();
-    expect(log.begun(BLOCKED, 1, "took over").message).toContain("start db node1 (blocked");
+    expect(log.begun(BLOCKED, 1, "took over").message).toContain("start db on node1 (blocked");
     expect(log.settled(1)).toMatchObject([{ message: "nothing more can be done for now" }]);
   });
 

@@ -229,7 +229,7 @@ describe("what is wrong with the node that is asked", () => {
     const fields = { reason: "not-authentic", from: "10.0.0.3", count: 1 };
     localProblems.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 60_000);
     expect(told()).toEqual([
-      "node1 rejects what 10.0.0.3 sends: it is sealed with another key of the same number → copy /srv/cluster.key from a healthy node to the other, mode 0600",
+      "10.0.0.3 uses a different key with the same id, so node1 rejects what it sends → copy /srv/cluster.key from a healthy node to the other, mode 0600",
     ]);
     localProblems.handleNote(note("info", "frames-dropped", "…", { reason: "noise" }), NOW);
     localProblems.handleNote(note("warn", "frames-dropped", "…", fields), NOW - 200_000);
@@ -261,7 +261,7 @@ describe("what is wrong with the node that is asked", () => {
     };
     localProblems.storage(problem as Diagnostic);
     expect(told()).toEqual([
-      "node1 cannot write its state, and takes no part in decisions: it is full. → free some space",
+      "node1 cannot write its state, so it takes no part in decisions: it is full. → free some space",
     ]);
     localProblems.storage(undefined);
     expect(told()).toEqual([]);

@@ -84,7 +84,7 @@ describe.skipIf(lacks(NAMESPACES))("the disk of a real daemon", { timeout: 120_0
     });
     await until("status says what is wrong, and what to do", async () => {
       const { stdout } = await node.paceline("status");
-      return /node3 cannot write its state, .*: the file system is read-only .*\n +→ see why \(dmesg\), repair and remount it/.test(
+      return /node3 cannot write its state, .*\n +- .*the file system is read-only .*\n +→ see why \(dmesg\), repair and remount it/.test(
         stdout,
       );
     });

@@ -78,9 +78,9 @@ describe.skipIf(lacks(NAMESPACES))("what is not well is said, by status and by -
       "dbs: { clone: db }",
     );
     expect(code).toBe(1);
-    expect(stderr).toMatch(/db:\d does not run: .*node2.*start on node2: error/);
+    expect(stderr).toMatch(/db:\d failed to start, so it does not run.*\n +- start on node2: /);
     expect(stderr).toContain("paceline resource cleanup db");
-    await expectTold(/✗ db:\d does not run/, "paceline resource cleanup db");
+    await expectTold(/✗ db:\d failed to start/, "paceline resource cleanup db");
     await expectWell(await apply());
   }, 120_000);
 

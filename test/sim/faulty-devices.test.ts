@@ -54,7 +54,7 @@ describe("a device that reports a running node as off", () => {
     expect(timeUntil(/fence node1/)).toBeGreaterThan(4_000);
     cluster.runFor(30_000);
     expect(acts.filter((act) => act.startsWith("start"))).toEqual([]);
-    expect(problems(cluster)).toMatch(/fencing of node1 failed.*no such file/);
+    expect(problems(cluster)).toMatch(/fencing of node1 failed.*\n- .*no such file/);
   });
 
   test("fails its test, and no later DC uses it until it reports on for the live node", () => {

@@ -38,7 +38,9 @@ test("a resource that failed everywhere stays down while the status of a node is
   const isGivenUp = () => statusOf(cluster)?.resources[0]?.whyStopped?.code === "NO_NODE";
   expect(cluster.runUntil(isGivenUp, 30_000, 500)).toBe(true);
   const report = statusWithout(cluster, cluster.hosts.find((host) => host !== dcOf(cluster))!);
-  expect(errorsOf(report)).toEqual([expect.stringMatching(/^r1 does not run: .*start on node/)]);
+  expect(errorsOf(report)).toEqual([
+    expect.stringMatching(/^r1 failed to start, so it does not run\n- start on node/),
+  ]);
   expect(downOf(report)).toEqual([1]);
 });
 

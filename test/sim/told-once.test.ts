@@ -36,7 +36,7 @@ function moveAway(cluster: SimulatedCluster): void {
 test("a monitor that fails", () => {
   expect(toldOf((cluster) => cluster.host(HOME).world.kill("r1"))).toEqual([
     "node1 warn operation-done: monitor of r1 failed after N ms: not running",
-    "DC info plan: transition N (monitor of r1 failed on node1): recover r1 node1",
+    "DC info plan: transition N (monitor of r1 failed on node1): recover r1 on node1",
     "node1 info operation-done: r1 stopped in N ms",
     "node1 info operation-done: r1 started in N ms",
     "DC info settled: nothing is left to do",
@@ -48,7 +48,7 @@ test("a move by hand, with who wants it and why", () => {
   const [, to] = /is asked to run on (node\d)/.exec(told[0] ?? "") ?? [];
   expect(told).toEqual([
     `DC info override-set: r1 is asked to run on ${to}, by jo: a new disk`,
-    `DC info plan: transition N (r1 is asked to run on ${to}): move r1 node1 -> ${to}`,
+    `DC info plan: transition N (r1 is asked to run on ${to}): move r1 from node1 to ${to}`,
     "node1 info operation-done: r1 stopped in N ms",
     `${to} info operation-done: r1 started in N ms`,
     "DC info settled: nothing is left to do",
@@ -94,7 +94,7 @@ test("a node that is lost", () => {
   const quorum = "info quorum: quorum: 2 of 3 votes, 2 needed: a majority";
   expect(told.map((line) => line.replace(/^(DC|node\d) /, ""))).toEqual([
     ...[lost, quorum, lost, quorum],
-    "info plan: transition N (node1 lost): start r1 node2",
+    "info plan: transition N (node1 lost): start r1 on node2",
     "info operation-done: r1 started in N ms",
     "info settled: nothing is left to do",
   ]);

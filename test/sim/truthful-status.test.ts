@@ -47,7 +47,7 @@ test.each(["none", "devices"] as const)(
     expect(findProblems(statusOf(cluster))).toContainEqual(
       expect.objectContaining({
         severity: "error",
-        text: "the state of r1 is unknown: node1 cannot be reached",
+        text: "node1 cannot be reached, so the state of ip, r1 is unknown",
       }),
     );
     cluster.runFor(20_000);

@@ -58,7 +58,8 @@ test.skipIf(lacks(NAMESPACES))(
     await says(one, "status", /1 of 1 resource[\s\S]*pill is unsafe/);
     expect((await one.paceline("fence", "test", "node2")).code).toBe(1);
     lab.setCable(two, false);
-    for (const node of lab.nodes) await says(node, "status", /fencing of node. failed.*sbd daemon/);
+    for (const node of lab.nodes)
+      await says(node, "status", /fencing of node. failed.*\n +- .*sbd daemon/);
     lab.setCable(two, true);
     await says(one, "status", /node1 +online[\s\S]*node2 +online/);
 

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from "vitest";
+import { oneLine } from "../../src/core/listed-text.ts";
 import { findProblems } from "../../src/health/problems.ts";
 import type { ResourceReport, StatusReport } from "../../src/model/reports/status-report.ts";
 import { nodeWords } from "../../src/model/text/status-words.ts";
@@ -42,7 +43,7 @@ test("what is under way is not younger than an action that goes on in it", () =>
   const began = { state: "running", startedAt: NOW - 76, done: 0, total: 2, running } as const;
   const transition = { ...report().transition, ...began };
   const text = statusView(report({ transition }), paint);
-  expect(text).toContain("Under way: 0 of 2 actions done, for 1.9 s");
+  expect(text).toContain("Under way for 1.9 s");
 });
 
 describe("what is wrong", () => {
@@ -68,7 +69,7 @@ describe("what is wrong", () => {
       waitsFor: { code: "WAIT_FOR_ALL", nodes: ["node2"] } as const,
     };
     expect(texts({ quorum, dc: null }).map((each) => each[1])).toEqual([
-      "this side has no quorum: 1 of 3 votes, 2 needed (no-quorum-policy: stop)",
+      "this side has no quorum\n- 1 of 3 votes, 2 needed\n- resources that need quorum are stopped here (no-quorum-policy: stop)",
       "this side is waiting for node2, not seen since the start (wait-for-all)",
     ]);
   });
@@ -84,7 +85,7 @@ describe("what is wrong", () => {
   ] as const)("a node that is %s (%j): %s", (state, why, severity) => {
     const found = findProblems(report({ nodes: [node("node1"), node("node2", { state, why })] }));
     expect(found.map((each) => each.severity)).toEqual([severity]);
-    expect(found[0]?.text).toContain(nodeWords(why));
+    expect(oneLine(found[0]!.text)).toContain(nodeWords(why));
   });
 
   test("without fencing, nobody is told to confirm a fencing", () => {
@@ -182,7 +183,7 @@ test("what is blocked or has failed everywhere says what failed, and how to go o
       (each) => `${each.severity} ${each.text} → ${each.help}`,
     );
   expect(texts({ blocked })).toEqual([
-    "error db is blocked: it cannot be stopped; stop on node1: error (told to fail) → do this",
+    "error db is blocked: it cannot be stopped\n- stop on node1: told to fail → do this",
   ]);
   expect(
     texts({
@@ -194,7 +195,7 @@ test("what is blocked or has failed everywhere says what failed, and how to go o
       ],
     }),
   ).toEqual([
-    "error db does not run: no node may run it: failed there; stop on node1: error (told to fail) → when the cause is gone: paceline resource cleanup db",
+    "error db failed, so it does not run\n- stop on node1: told to fail\n- it has failed on every node → when the cause is gone: paceline resource cleanup db",
   ]);
 });
 
@@ -261,12 +262,14 @@ test("a report without codes, as 0.1.0 gave it, is shown in the words that it ha
   });
   expect(findProblems(old).map(({ text, help }) => `${text} → ${help}`)).toMatchInlineSnapshot(`
     [
-      "this side has no quorum: 3 of 3 votes, 2 needed (no-quorum-policy: stop) → bring back the nodes that are missing below, or their network; if one is off for good: paceline fence confirm NODE",
+      "node2, node3 are missing, so this side has no quorum
+    - 3 of 3 votes, 2 needed
+    - resources that need quorum are stopped here (no-quorum-policy: stop) → bring back the nodes that are missing below, or their network; if one is off for good: paceline fence confirm NODE",
       "node node2 is unclean: lost: it may still run resources → if you know that it is off: paceline fence confirm node2",
       "db is blocked: it failed on node1; fix the cause, then clean it up → paceline resource cleanup db",
       "web does not run: no node may run it: ticket site-a not granted → paceline explain web",
       "this side is 1 of 3 votes: waiting for node3 → undefined",
-      "work is held up: the status of node2 → undefined",
+      "changes wait for the status of node2 → undefined",
       "node node3 is offline: left cleanly → on node3: systemctl status paceline",
       "the clock is off → set it",
       "news → read",
@@ -299,23 +302,23 @@ test("a promotable clone of which no instance is promoted serves nobody, though 
 test.each<[ResourceReport["trouble"], string]>([
   [
     { code: "FLAPPING", times: 16, since: NOW - 48_000, last: NOW - 2_000, calmAt: NOW + 8_000 },
-    "web keeps failing: 16 times in 46 s, last 2 s ago; monitor on node1: not running",
+    "web keeps failing: 16 times in 46 s, last 2 s ago\n- monitor on node1: not running",
   ],
   [
     { code: "SLOW", node: "node1", operation: "stop", since: NOW - 45_000, longestMs: 2_000 },
-    "stop of web on node1 has run for 45 s, and never took longer than 2 s; monitor on node1: not running",
+    "stop of web on node1 has run for 45 s, and never took longer than 2 s\n- monitor on node1: not running",
   ],
   [
     { code: "FAILING", node: "node1", operation: "monitor" },
-    "the monitor of web on node1 fails, and nothing is done about it; monitor on node1: not running",
+    "the monitor of web on node1 fails, and nothing is done about it\n- monitor on node1: not running",
   ],
   [
     { code: "STRAY_ADDRESS", node: "node2", interface: "eth0", address: "10.0.0.100/24" },
-    "10.0.0.100/24 of web is up on node2 as well as on node1, and the cluster does not run it there; monitor on node1: not running",
+    "10.0.0.100/24 of web is up on node2 as well as on node1, and the cluster does not run it there\n- monitor on node1: not running",
   ],
   [
     { code: "FROM_LATER" } as never,
-    "web has a problem (FROM_LATER); monitor on node1: not running",
+    "web has a problem (FROM_LATER)\n- monitor on node1: not running",
   ],
 ])("a resource in trouble is a problem, though it runs: %j", (trouble, text) => {
   const failure = {

@@ -37,6 +37,7 @@ export async function installCommand(
   const results = carryOut(steps, root, options.dryRun === true);
   if (context.json) printJson(context, { dryRun: options.dryRun === true, steps: results });
   else {
+    if (options.dryRun === true) context.out("these files would be:\n");
     showResults(context, results);
     context.out(options.dryRun === true ? "(nothing was done: --dry-run)\n" : NEXT_STEPS[role]);
     if (role === "node") await showBootServices(context, root);

@@ -19,7 +19,7 @@ function storesData(primitive: PrimitiveDefinition, { templates }: SafetyFacts):
   );
 }
 
-/** The end of a hint that offers `harmless-twice`; empty if any of the resources is known to be unfit. */
+/** The advice that offers `harmless-twice`; empty if any of the resources is known to be unfit. */
 export function harmlessAdvice(
   primitives: readonly PrimitiveDefinition[],
   facts: SafetyFacts,
@@ -27,7 +27,16 @@ export function harmlessAdvice(
   const isReplicated = ({ id }: PrimitiveDefinition) =>
     resolvedResources(facts).get(id)?.isPromotable;
   if (primitives.some((each) => isReplicated(each) || storesData(each, facts))) return "";
-  return "; only if a resource stores no data and may run twice, mark it with meta: { harmless-twice: true }";
+  return "only if a resource stores no data and may run twice, mark it with meta: { harmless-twice: true }";
+}
+
+export function withHarmlessAdvice(
+  hint: string,
+  primitives: readonly PrimitiveDefinition[],
+  facts: SafetyFacts,
+): string {
+  const advice = harmlessAdvice(primitives, facts);
+  return advice === "" ? hint : `${hint}; ${advice}`;
 }
 
 /** Warns of resources that store data, and have or inherit the mark. */

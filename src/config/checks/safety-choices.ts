@@ -1,3 +1,4 @@
+import { withList } from "../../core/listed-text.ts";
 import { isTrue } from "../../core/written-boolean.ts";
 import type {
   FencingSettings,
@@ -15,7 +16,7 @@ import { resolvedResources, topResources } from "../../model/definition/resolved
 import type { NodeSource } from "../sections/nodes-section.ts";
 import type { Span } from "../yaml/source-text.ts";
 import { fencingLoopFindings } from "./fencing-loop-checks.ts";
-import { harmlessAdvice, harmlessFindings } from "./harmless-checks.ts";
+import { harmlessAdvice, harmlessFindings, withHarmlessAdvice } from "./harmless-checks.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 import { unusedFencingFindings } from "./unused-fencing.ts";
 import { tieBreakersIn, unusedTieBreakerFindings } from "./unused-tie-breakers.ts";
@@ -41,9 +42,7 @@ const ADDRESS_AGENTS = [
   "dummy",
 ];
 
-const DECIDE_SPLIT =
-  "decide splits: a third node with role: witness, quorum: { arbiter: ADDRESS } or a shared disk, " +
-  "quorum: { auto-tie-breaker: true } or fencing devices";
+const DECIDE_SPLIT = "add a witness, a tie-breaker or fencing (paceline help quorum)";
 
 /**
  * Chooses the safety settings that the definition omits. Fencing is enabled if devices exist. Two
@@ -190,10 +189,8 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
         severity: "warning",
         code: "SPLIT_BOTH_ACTIVE",
         span: facts.nodesSpan,
-        message:
-          `if ${names.join(" and ")} lose each other, both continue and both hold all addresses ` +
-          "(no-quorum-policy: ignore, the default for two nodes with addresses only)",
-        hint: `${DECIDE_SPLIT}; or write properties: { no-quorum-policy: ignore } if that is intended`,
+        message: `if ${names.join(" and ")} lose each other, both continue and both hold all addresses`,
+        hint: `${DECIDE_SPLIT}, or accept it with properties: { no-quorum-policy: ignore }`,
       },
     ];
   }
@@ -207,9 +204,11 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
       message:
         `nothing decides which node continues if ${names.join(" and ")} lose each other, ` +
         `and ${first.id}${others} must not run twice`,
-      hint:
-        `${DECIDE_SPLIT}; or set the behaviour without quorum: properties: { no-quorum-policy: stop } ` +
-        `(both sides stop)${mark && `${mark} and write no-quorum-policy: ignore (both continue)`}`,
+      hint: withList("choose one of these", [
+        DECIDE_SPLIT,
+        "let both sides stop, with properties: { no-quorum-policy: stop }",
+        mark && `${mark}, and write no-quorum-policy: ignore (both continue)`,
+      ]),
     },
   ];
 }
@@ -259,7 +258,7 @@ function ignoreFindings(
       code: "SPLIT_BOTH_ACTIVE",
       span: facts.propertySpans.get("no-quorum-policy"),
       message: `with no-quorum-policy: ignore a split makes each side run ${nameSome(harmed)}`,
-      hint: `${DECIDE_SPLIT}${harmlessAdvice(harmed, facts)}`,
+      hint: withHarmlessAdvice(DECIDE_SPLIT, harmed, facts),
     },
   ];
 }
@@ -288,7 +287,7 @@ function fencingFindings(
         message:
           "there is no fencing: a node that hangs without being dead may still run " +
           `${nameSome(holding)} while another node starts it`,
-        hint: `configure fencing devices${harmlessAdvice(holding, facts)}`,
+        hint: withHarmlessAdvice("configure fencing devices", holding, facts),
       },
     ];
   }
@@ -298,7 +297,13 @@ function fencingFindings(
       code: "FENCING_DISABLED",
       span,
       message: `fencing is switched off: nothing makes sure that ${nameSome(holding)} never ${holding.length === 1 ? "runs" : "run"} twice`,
-      hint: `${hasDevices ? "devices are configured, so set fencing-enabled: true" : "configure fencing devices"}${harmlessAdvice(holding, facts)}`,
+      hint: withHarmlessAdvice(
+        hasDevices
+          ? "devices are configured, so set fencing-enabled: true"
+          : "configure fencing devices",
+        holding,
+        facts,
+      ),
     },
   ];
 }

@@ -1,3 +1,4 @@
+import { splitList } from "../../core/listed-text.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
 import { maskDefinition } from "./definition-secrets.ts";
 import { SourceText } from "./source-text.ts";
@@ -42,13 +43,16 @@ function renderOne(diagnostic: Diagnostic, source: SourceText, options: RenderOp
     options.color ? `\u001b[${CODES[code]}m${words}\u001b[0m` : words;
   const { at, severity } = diagnostic;
   const message = printable(diagnostic.message);
-  const hint = diagnostic.hint === undefined ? undefined : printable(diagnostic.hint);
   const file = at?.file ?? options.file;
   const place = at === undefined ? file : `${file ?? ""}${file ? ":" : ""}${at.line}:${at.column}`;
   const prefix = place === undefined ? "" : `${paint("bold", `${place}:`)} `;
   const lines = [`${prefix}${paint(severity, `${severity}:`)} ${message}`];
   if (at !== undefined) lines.push(...excerpt(source, at, (words) => paint(severity, words)));
-  if (hint !== undefined) lines.push(`  ${paint("hint", "hint:")} ${hint}`);
+  if (diagnostic.hint !== undefined) {
+    const { headline, items } = splitList(diagnostic.hint);
+    lines.push(`  ${paint("hint", "hint:")} ${printable(headline)}`);
+    lines.push(...items.map((item) => `    - ${printable(item)}`));
+  }
   return lines.join("\n");
 }
 

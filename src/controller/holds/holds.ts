@@ -125,7 +125,9 @@ export class Holds<Facts> {
     });
     if (ended === undefined) return;
     this.#held = [];
-    events.add("coordinator", { kind: "replan", reason: `the hold ${ended.code} has ended` });
+    const isGrace = ended.code === "GRACE_PERIOD" || ended.code === "OWN_GRACE";
+    const wait = isGrace ? "the grace period" : `the hold ${ended.code}`;
+    events.add("coordinator", { kind: "replan", reason: `${wait} has ended` });
   }
 
   nextDeadline(): Instant | undefined {

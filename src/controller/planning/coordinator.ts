@@ -120,7 +120,7 @@ export class Coordinator {
     this.status.forgetAll();
     this.status.setMembers(members);
     this.runner.step(now, { kind: "reset" });
-    this.#want("became DC");
+    this.#want(by.acting ? "no quorum" : "became DC");
     return [...this.#collect(now), { kind: "changed" }];
   }
 

@@ -11,6 +11,8 @@ import { type LoggedFact, loggedFact, ticketWords } from "../../model/text/timel
 /** Describes a changed attribute, or a deleted one (null). A fail count is described as a failure. */
 export function attributeReason(node: string, name: string, value: string | null): string {
   if (name.startsWith(RECORDS.retry.prefix)) return `retrying failed resources on ${node}`;
+  if (name === RECORDS.graceOver.name && value !== null)
+    return `the grace period of ${node} has ended`;
   const failure = /^(?:fail-count|last-failure)-(.+)#(\w+)_\d+$/.exec(name);
   if (failure === null) return `${name} of ${node} changed`;
   const [, resource, operation] = failure;

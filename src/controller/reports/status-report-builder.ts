@@ -1,5 +1,6 @@
 import { leftActive, openFencing } from "../../cib/away-nodes.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
+import { oneLine } from "../../core/listed-text.ts";
 import { isTrue } from "../../core/written-boolean.ts";
 import { powerLevels } from "../../fencing/device-use.ts";
 import { warning } from "../../health/warning.ts";
@@ -230,7 +231,7 @@ function warningsOf(source: ReportSource, ofAgents: readonly StatusWarning[]): S
     code: entry.code,
     severity: entry.severity === "error" ? ("error" as const) : ("warn" as const),
     message: entry.message,
-    hint: entry.hint ?? null,
+    hint: entry.hint === undefined ? null : oneLine(entry.hint),
   }));
   const notices = (source.plan?.notices ?? []).map((entry) => ({
     code: entry.code,

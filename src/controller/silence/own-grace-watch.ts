@@ -32,7 +32,7 @@ export class OwnGraceWatch {
     const wasCutOff = this.#isCutOff;
     this.#isCutOff = isCutOff(parts);
     if (this.#isCutOff && !wasCutOff) {
-      const message = `no quorum: resources that are not quick keep running for ${spanText(until! - node.now)} (grace-period)`;
+      const message = `quorum is lost, and has ${spanText(until! - node.now)} to return before no-quorum-policy applies (grace-period); quick resources do not wait`;
       node.out.push(note("warn", "grace-begun", message));
     }
     const isOver =

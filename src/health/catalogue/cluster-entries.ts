@@ -1,18 +1,36 @@
+import { withList } from "../../core/listed-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { NodeLoss } from "../../model/reports/node-loss.ts";
-import { fatalLossOption, nodeLossWords } from "../../model/text/loss-words.ts";
+import { fatalLossOption, nodeLossList } from "../../model/text/loss-words.ts";
+import { listed } from "../../model/text/obstacles.ts";
 import { entry } from "./entry.ts";
+
+/** The effect of each no-quorum-policy. */
+const WITHOUT_QUORUM: Readonly<Record<string, string>> = {
+  stop: "resources that need quorum are stopped here",
+  freeze: "running resources stay, and none is taken over",
+  demote: "primaries are demoted here, and other resources are stopped",
+  suicide: "the nodes of this side fence themselves",
+  ignore: "resources can still run here, and may run on another side too",
+};
 
 export const CLUSTER_ENTRIES = {
   NO_QUORUM: entry({
     severity: "error",
     impact: "outage",
     meaning: "This side lacks a majority of the votes.",
-    message: ({ votes, expected, needed, policy }) =>
-      `this side has no quorum: ${votes} of ${expected} votes, ${needed} needed (no-quorum-policy: ${policy})`,
+    message: ({ missing, votes, expected, needed, policy }) => {
+      const are = missing.length === 1 ? "is" : "are";
+      const cause = missing.length === 0 ? "" : `${listed(missing)} ${are} missing, so `;
+      return withList(`${cause}this side has no quorum`, [
+        `${votes} of ${expected} votes, ${needed} needed`,
+        `${WITHOUT_QUORUM[policy] ?? "the policy applies"} (no-quorum-policy: ${policy})`,
+      ]);
+    },
     remedy: ({ advice }) => advice,
     example: {
+      missing: ["node2", "node3"],
       votes: 1,
       expected: 3,
       needed: 2,
@@ -49,7 +67,7 @@ export const CLUSTER_ENTRIES = {
     severity: "warn",
     impact: "none",
     meaning: "A [hold](#holds) delays the DC's work.",
-    message: ({ wait }) => `work is held up: ${wait}`,
+    message: ({ wait }) => `changes wait for ${wait}`,
     example: { wait: "the status of node2" },
   }),
   TIE_BREAKER_DOWN: entry<{ means: string; place: string; ageMs: Millis | null; detail: string }>({
@@ -65,7 +83,7 @@ export const CLUSTER_ENTRIES = {
     severity: "warn",
     impact: "at-risk",
     meaning: "The loss of one node or site would leave a resource down.",
-    message: ({ losses }) => nodeLossWords(losses),
+    message: ({ losses }) => nodeLossList(losses),
     remedy: ({ losses }) => `see what would happen: paceline simulate ${fatalLossOption(losses)}`,
     example: { losses: [{ node: "node2", survives: false, pinned: [], gaps: [] }] },
   }),
@@ -114,7 +132,7 @@ export const CLUSTER_ENTRIES = {
     impact: "none",
     meaning: "A node yielded to a forced takeover, and saved the settings that only it had.",
     message: ({ node, changes }) =>
-      `a forced takeover undid changes that only ${node} had: ${changes.join("; ")}`,
+      withList(`a forced takeover undid changes that only ${node} had`, changes),
     remedy: ({ node, directory }) =>
       `they are saved on ${node} in ${directory}; repeat those that you need, then: paceline node acknowledge ${node}`,
     example: { node: "node2", directory: "DIRECTORY", changes: ["web is asked to stay stopped"] },
@@ -135,8 +153,8 @@ export const CLUSTER_ENTRIES = {
     meaning: "Too few nodes can write their state to commit a failover.",
     message: ({ needed }) =>
       needed.length === 0
-        ? "the cluster cannot fail over or commit changes: too few nodes can write their state"
-        : `the cluster could not fail over if ${needed.join(" or ")} failed: too few other nodes can write their state`,
+        ? "too few nodes can write their state, so the cluster cannot fail over or commit changes"
+        : `too few nodes can write their state, so the cluster could not fail over if ${needed.join(" or ")} failed`,
     remedy: ({ nodes }) => `repair the state directory on ${nodes.join(", ")}`,
     example: { nodes: ["node2"], needed: ["node1"] },
   }),

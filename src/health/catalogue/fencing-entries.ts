@@ -1,3 +1,4 @@
+import { withList } from "../../core/listed-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import { formatDuration } from "../../core/written-duration.ts";
@@ -27,7 +28,7 @@ export const FENCING_ENTRIES = {
     impact: "none",
     meaning: "A fencing has not finished.",
     message: ({ target, action, isHeld, ms }) =>
-      `fencing of ${target} (${action}) ${isHeld ? "has waited" : "runs"} for ${spanText(ms)}`,
+      `fencing of ${target} (${action}) ${isHeld ? "has been waiting" : "has been running"} for ${spanText(ms)}`,
     remedy: () => "paceline fence history",
     example: { target: "node2", action: "reboot", isHeld: false, ms: 2_000 },
   }),
@@ -46,7 +47,10 @@ export const FENCING_ENTRIES = {
     impact: "at-risk",
     meaning: "A node could not be fenced.",
     message: ({ target, times, detail }) =>
-      `fencing of ${target} ${failedText(times)}: ${detail}; its resources are not started elsewhere`,
+      withList(
+        `fencing of ${target} ${failedText(times)}, so its resources are not started elsewhere`,
+        [detail],
+      ),
     remedy: ({ target, isSpared }) =>
       isSpared
         ? `bring the other nodes back; or fence it anyway: paceline fence reboot ${target}`
@@ -58,7 +62,10 @@ export const FENCING_ENTRIES = {
     impact: "at-risk",
     meaning: "A node could not be unfenced.",
     message: ({ target, times, detail }) =>
-      `unfencing of ${target} ${failedText(times)}: ${detail}; resources that require unfencing do not start there`,
+      withList(
+        `unfencing of ${target} ${failedText(times)}, so resources that require it do not start there`,
+        [detail],
+      ),
     remedy: ({ target }) =>
       `repair the device (paceline fence test ${target}); it is retried automatically`,
     example: { target: "node2", times: 1, detail: "timed out" },

@@ -7,19 +7,19 @@ export const DROPPED_FRAMES: Readonly<
   Record<string, { readonly message: string; readonly hint: string }>
 > = {
   "unknown-key": {
-    message: "is sealed with a key that this node does not have",
+    message: "uses a different key",
     hint: "copy KEYFILE from a healthy node to the other, mode 0600",
   },
   "not-authentic": {
-    message: "is sealed with another key of the same number",
+    message: "uses a different key with the same id",
     hint: "copy KEYFILE from a healthy node to the other, mode 0600",
   },
   "unknown-sender": {
-    message: "comes from a node that the definition does not name",
+    message: "is not a node of the definition",
     hint: "add it to `nodes` (paceline config apply), or stop its daemon",
   },
   version: {
-    message: "comes from a release that is too far from this one",
+    message: "runs an incompatible release",
     hint: "upgrade one release at a time",
   },
 };
@@ -70,7 +70,7 @@ export const HOST_ENTRIES = {
     impact: "at-risk",
     meaning: "A node rejects frames because of their key, sender or version.",
     message: ({ node, from, reason }) =>
-      `${node} rejects what ${from} sends: it ${DROPPED_FRAMES[reason]?.message ?? reason}`,
+      `${from} ${DROPPED_FRAMES[reason]?.message ?? `is at fault (${reason})`}, so ${node} rejects what it sends`,
     remedy: ({ reason, keyFile }) => DROPPED_FRAMES[reason]?.hint.replace("KEYFILE", keyFile),
     example: {
       node: "node2",

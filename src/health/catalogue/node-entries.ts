@@ -1,3 +1,4 @@
+import { withList } from "../../core/listed-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis, WallTime } from "../../core/units.ts";
 import type { StartedAtBoot } from "../../model/agents/boot-services.ts";
@@ -95,7 +96,10 @@ export const NODE_ENTRIES = {
     impact: "at-risk",
     meaning: "A node keeps falling silent, and cannot be expelled.",
     message: ({ node, silentMs, windowMs }) =>
-      `${node} keeps falling silent, for ${spanText(silentMs)} within ${spanText(windowMs)}; it returns within the grace period and cannot be expelled, so its resources do not move`,
+      withList(
+        `${node} keeps falling silent, for ${spanText(silentMs)} within ${spanText(windowMs)}`,
+        ["it returns within the grace period and cannot be expelled, so its resources do not move"],
+      ),
     remedy: () =>
       "repair the network between the nodes; until then, put the node that clients cannot reach in standby",
     example: { node: "node2", silentMs: 15_000, windowMs: 60_000 },
@@ -138,7 +142,7 @@ export const NODE_ENTRIES = {
     impact: "at-risk",
     meaning: "A node cannot write to its state directory.",
     message: ({ node, detail }) =>
-      `${node} cannot write its state, and takes no part in decisions: ${detail}`,
+      withList(`${node} cannot write its state, so it takes no part in decisions`, [detail]),
     remedy: ({ node, hint }) =>
       hint ?? `free space or repair the file system on ${node}; it then continues automatically`,
     example: { node: "node2", detail: "the disk is full" },

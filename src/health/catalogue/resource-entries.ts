@@ -1,3 +1,4 @@
+import { splitList, withList } from "../../core/listed-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import { agoText } from "../../core/time-text.ts";
 import type { WallTime } from "../../core/units.ts";
@@ -7,7 +8,7 @@ import { interfaceFaultWords } from "../../model/network/interface-fault.ts";
 import type { ResourceTrouble } from "../../model/reports/status-codes.ts";
 import type { ResourceReport } from "../../model/reports/status-report.ts";
 import { listed } from "../../model/text/obstacles.ts";
-import { entry, withDetail } from "./entry.ts";
+import { entry } from "./entry.ts";
 
 interface Instance extends Pick<ResourceReport, "id" | "resource" | "nodes"> {
   /** The command that ends its maintenance. */
@@ -33,13 +34,30 @@ const FAULT_HINTS: Readonly<Record<InterfaceFault["code"], string>> = {
     "give this node an address in the same network, or name an interface with the parameter nic",
 };
 
+interface NotRunning {
+  readonly names: readonly string[];
+  /** May have a list. */
+  readonly reason: string;
+  readonly advice: string;
+  /** The failure that keeps them stopped. */
+  readonly failed?: { readonly operation: string; readonly cause: string };
+}
+
+function notRunningText({ names, reason, failed }: NotRunning): string {
+  const [it, does] = names.length === 1 ? ["it", "does"] : ["they", "do"];
+  if (failed === undefined) return `${listed(names)} ${does} not run: ${reason}`;
+  const what = failed.operation === "start" ? "failed to start" : "failed";
+  const { headline, items } = splitList(reason);
+  const where = items.length === 0 ? [headline] : items;
+  return withList(`${listed(names)} ${what}, so ${it} ${does} not run`, [failed.cause, ...where]);
+}
+
 export const RESOURCE_ENTRIES = {
-  NOT_RUNNING: entry({
+  NOT_RUNNING: entry<NotRunning>({
     severity: "error",
     impact: "outage",
     meaning: "A resource should run, but is stopped.",
-    message: ({ names, reason }) =>
-      `${listed(names)} ${names.length === 1 ? "does" : "do"} not run: ${reason}`,
+    message: notRunningText,
     remedy: ({ advice }) => advice,
     example: { names: ["web"], reason: "no node may run it", advice: "paceline explain web" },
   }),
@@ -56,7 +74,7 @@ export const RESOURCE_ENTRIES = {
     impact: "outage",
     meaning: "An operation has failed, and the resource is not recovered yet.",
     message: ({ id, cause, isRecovering }) =>
-      `${withDetail(`${id} has failed`, cause)}${isRecovering ? "; it is being recovered" : ""}`,
+      withList(`${id} has failed`, [cause, isRecovering ? "it is being recovered" : ""]),
     remedy: ({ advice }) => advice,
     example: {
       id: "web",
@@ -83,12 +101,13 @@ export const RESOURCE_ENTRIES = {
       `${id} is unavailable: its ${operation} on ${node} is in progress`,
     example: { id: "web", operation: "start", node: "node2" },
   }),
-  UNREACHABLE: entry<{ id: string; nodes: readonly string[] }>({
+  UNREACHABLE: entry<{ names: readonly string[]; nodes: readonly string[] }>({
     severity: "error",
     impact: "outage",
     meaning: "A resource may be active on a node that cannot be reached.",
-    message: ({ id, nodes }) => `the state of ${id} is unknown: ${listed(nodes)} cannot be reached`,
-    example: { id: "web", nodes: ["node2"] },
+    message: ({ names, nodes }) =>
+      `${listed(nodes)} cannot be reached, so the state of ${listed(names)} is unknown`,
+    example: { names: ["web"], nodes: ["node2"] },
   }),
   STATE_UNKNOWN: entry({
     severity: "error",
@@ -167,7 +186,7 @@ export const RESOURCE_ENTRIES = {
     meaning: "A resource has failed three times within ten minutes.",
     message: ({ id, at, since, times, last }) =>
       `${id} keeps failing: ${times} times in ${spanText(Math.max(last - since, 1_000))}, last ${agoText(last, at)}`,
-    remedy: ({ resource }) => `see its own log, and: paceline explain ${resource}`,
+    remedy: ({ resource }) => `see what its agent reports: paceline explain ${resource}`,
     example: { ...INSTANCE, times: 3, since: 0, last: 0, calmAt: 0 },
   }),
   SLOW: entry<Observation<"SLOW">>({

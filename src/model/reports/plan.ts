@@ -111,7 +111,7 @@ export type ScoreCause =
 export type ScoreSource = string | Pick<ScorePart, "source" | "cause">;
 
 export interface SummaryRow {
-  /** start stop move migrate restart recover reload promote demote re-promote fence. */
+  /** start stop move migrate restart recover reload promote demote re-promote fence keep. */
   readonly action: string;
   readonly resource?: string;
   readonly node?: string;

@@ -1,3 +1,4 @@
+import { withList } from "../../core/listed-text.ts";
 import type { NodeLoss } from "../reports/node-loss.ts";
 import { listed } from "./obstacles.ts";
 
@@ -6,6 +7,18 @@ const GAPS_SHOWN = 3;
 
 /** One line that says whether these losses would be survived, and if not, what would stop and why. */
 export function nodeLossWords(losses: readonly NodeLoss[]): string {
+  return lossSentences(losses).join("; ");
+}
+
+/** The same, with a list if there are several gaps. */
+export function nodeLossList(losses: readonly NodeLoss[]): string {
+  const sentences = lossSentences(losses);
+  return sentences.length === 1
+    ? sentences[0]!
+    : withList("some resources could not fail over", sentences);
+}
+
+function lossSentences(losses: readonly NodeLoss[]): string[] {
   const nodesByGap = new Map<string, string[]>();
   for (const loss of losses) {
     for (const { resources, reason } of loss.gaps) {
@@ -13,12 +26,12 @@ export function nodeLossWords(losses: readonly NodeLoss[]): string {
       nodesByGap.set(effect, [...(nodesByGap.get(effect) ?? []), lostName(loss)]);
     }
   }
-  if (nodesByGap.size === 0) return survivalWords(losses);
+  if (nodesByGap.size === 0) return [survivalWords(losses)];
   const gaps = [...nodesByGap].map(
     ([effect, nodes]) => `the loss of ${nodes.join(" or ")} would stop ${effect}`,
   );
   const more = gaps.length - GAPS_SHOWN;
-  return [...gaps.slice(0, GAPS_SHOWN), ...(more > 0 ? [`and ${more} more`] : [])].join("; ");
+  return [...gaps.slice(0, GAPS_SHOWN), ...(more > 0 ? [`and ${more} more`] : [])];
 }
 
 function survivalWords(losses: readonly NodeLoss[]): string {

@@ -1,3 +1,4 @@
+import { withList } from "../../core/listed-text.ts";
 import { formatScore, INFINITY_SCORE } from "../definition/score.ts";
 import type { NodeScore, Placement, ScorePart } from "../reports/plan.ts";
 import type { Obstacle, StoppedReason } from "../reports/status-codes.ts";
@@ -30,18 +31,33 @@ export function unplacedReason(
   return { code: isHeldBack ? "HELD_BACK" : "NO_NODE", obstacles };
 }
 
-/** Describes the obstacles of an unplaced resource, the most frequent first. */
-export function obstacleWords(obstacles: readonly Obstacle[]): string[] {
-  const rows = obstacles.map((each) => `${listed(each.nodes)}: ${obstacleText(each)}`);
+/** Lists the obstacles of an unplaced resource, the most frequent first. */
+export function obstacleList(obstacles: readonly Obstacle[]): string {
   const [first] = obstacles;
-  if (first !== undefined && obstacles.length === 1) {
-    if (isNone(first)) return ["nodes are suitable, but something else keeps it from starting"];
-    const { state } = first;
-    const why = state === undefined ? obstacleText(first) : `every node is ${stateText(state)}`;
-    return [`no node may run it: ${why}`];
-  }
-  if (obstacles.some(isNone)) return rows;
-  return ["no node may run it:", ...rows.map((row) => `  ${row}`)];
+  const isSuitable = obstacles.some(isNone);
+  const headline = isSuitable
+    ? "nodes are suitable, but something else keeps it from starting"
+    : "no node may run it";
+  if (first === undefined || obstacles.length > 1)
+    return withList(headline, obstacleRows(obstacles));
+  if (isSuitable) return headline;
+  const { state } = first;
+  if (state !== undefined) return withList(headline, [`every node is ${stateText(state)}`]);
+  return withList(headline, [
+    hasFailed(first) ? "it has failed on every node" : obstacleText(first),
+  ]);
+}
+
+function obstacleRows(obstacles: readonly Obstacle[]): string[] {
+  return obstacles.map((each) => `${listed(each.nodes)}: ${obstacleText(each)}`);
+}
+
+function hasFailed({ bans = [] }: Hindrance): boolean {
+  return bans.some(isFailure);
+}
+
+function isFailure({ cause }: ScorePart): boolean {
+  return cause?.code === "FAILED";
 }
 
 type Hindrance = Omit<Obstacle, "nodes">;
@@ -51,7 +67,7 @@ function isNone({ bans, state, low }: Hindrance): boolean {
 }
 
 export function obstacleText({ bans, state, low }: Hindrance): string {
-  if (bans !== undefined) return bans.map(partWords).join("; ");
+  if (bans !== undefined) return bans.map(partWords).join(", and ");
   if (state !== undefined) return `the node is ${stateText(state)}`;
   return low === undefined ? "it is suitable" : `${formatScore(low.score)} by ${partWords(low)}`;
 }
@@ -88,6 +104,9 @@ function awayState(node: string, stateOf: StateOf): string | undefined {
 /** Returns undefined if the resource could run on the node. */
 export function obstacleOf(score: NodeScore, stateOf: StateOf): Hindrance | undefined {
   const bans = bansOf(score);
+  // Other bans often follow from a failure, such as that of a group that has moved away.
+  const failure = bans.find(isFailure);
+  if (failure !== undefined) return { bans: [failure] };
   if (bans.length > 0) return { bans: bans.slice(0, 2) };
   const state = awayState(score.node, stateOf);
   if (state !== undefined) return { state };

@@ -1,3 +1,4 @@
+import { splitList } from "../../core/listed-text.ts";
 import { formatScore } from "../definition/score.ts";
 import type { NodeScore, Placement, ScorePart } from "../reports/plan.ts";
 import {
@@ -5,12 +6,11 @@ import {
   listed,
   obstacleOf,
   obstacleText,
-  obstacleWords,
   partWords,
   type StateOf,
   unplacedReason,
 } from "./obstacles.ts";
-import { stoppedWords } from "./status-words.ts";
+import { stoppedList } from "./status-words.ts";
 
 /**
  * Explains a placement in one or two sentences, the decisive reason first. With `node`, explains
@@ -93,6 +93,7 @@ function givenBy({ source }: ScorePart, { parts }: NodeScore): number {
 }
 
 function nowhereWords(placement: Placement, stateOf: StateOf): string[] {
-  const reason = unplacedReason(placement, stateOf);
-  return "obstacles" in reason ? obstacleWords(reason.obstacles) : [stoppedWords(reason) ?? ""];
+  const { headline, items } = splitList(stoppedList(unplacedReason(placement, stateOf)) ?? "");
+  if (items.length < 2) return [[headline, ...items].join(": ")];
+  return [`${headline}:`, ...items.map((item) => `  ${item}`)];
 }

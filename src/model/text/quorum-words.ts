@@ -21,6 +21,8 @@ export interface QuorumFacts {
   readonly needed: number;
   /** Nodes with a vote that are not members. */
   readonly missing: readonly string[];
+  /** Nodes whose votes do not count at present, if there are any. */
+  readonly excused?: readonly string[];
   /** `wait-for-all`: who has not been seen yet. */
   readonly waitingFor: readonly string[];
   /** Would be quorate once these are certain not to act (the survivor of two nodes may fence). */
@@ -50,8 +52,9 @@ const WORDS: Readonly<Record<QuorumReason, (facts: QuorumFacts) => string>> = {
 
 /** `1 of 3 votes, 2 needed: no majority`. */
 export function quorumWords(facts: QuorumFacts): string {
-  const { votes, expected, needed, reason } = facts;
-  return `${votes} of ${expected} votes, ${needed} needed: ${WORDS[reason](facts)}`;
+  const { votes, expected, needed, reason, excused } = facts;
+  const rest = excused === undefined ? "" : ` (not counted for now: ${excused.join(", ")})`;
+  return `${votes} of ${expected} votes, ${needed} needed: ${WORDS[reason](facts)}${rest}`;
 }
 
 export function newerStateWords(nodes: readonly string[]): string {

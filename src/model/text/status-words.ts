@@ -1,4 +1,5 @@
 import { type Words, wordsFrom } from "../../core/code-words.ts";
+import { oneLine, withList } from "../../core/listed-text.ts";
 import type { Millis } from "../../core/units.ts";
 import { formatDuration } from "../../core/written-duration.ts";
 import { FENCING_LOOP_LIMIT, FENCING_LOOP_WINDOW } from "../definition/fence-loop.ts";
@@ -12,7 +13,7 @@ import type {
   StoppedReason,
 } from "../reports/status-codes.ts";
 import { contactWords } from "./contact-words.ts";
-import { listed, obstacleWords } from "./obstacles.ts";
+import { listed, obstacleList } from "./obstacles.ts";
 import { newerStateWords } from "./quorum-words.ts";
 
 /*
@@ -38,7 +39,7 @@ const NODE: Words<NodeReason> = {
     }
     if (!mayRun) return how === undefined ? "lost: no heartbeat" : `lost: ${how}`;
     const until = "it may still run resources until it is fenced";
-    return how === undefined ? `lost: ${until}` : `lost: ${how}; ${until}`;
+    return withList(how === undefined ? "lost" : `lost: ${how}`, [until]);
   },
   UNHEARD: ({ contact }) => contactWords(contact) ?? "this side has not heard it yet",
   UNSEEN: ({ contact }) => contactWords(contact) ?? "not seen since this DC took over",
@@ -48,7 +49,7 @@ const NODE: Words<NodeReason> = {
     const report = isIdle
       ? "it runs nothing that requires fencing"
       : "it is probing and stopping its resources";
-    return `waits to join: ${contactWords(contact) ?? "see its log"}; ${report}`;
+    return withList(`waits to join: ${contactWords(contact) ?? "see its log"}`, [report]);
   },
   COUNTED_OFF: () => "recorded as off; it joins once it runs nothing that requires fencing",
   NO_STATUS: () => "its status has not arrived yet",
@@ -75,13 +76,19 @@ export function offsetText(ms: Millis): string {
   return `${Math.round(Math.abs(ms) / 1_000)} s ${ms > 0 ? "ahead of" : "behind"}`;
 }
 
-export function nodeWords(reason: NodeReason): string | undefined {
+/** May have a list; `nodeWords` is the same on one line. */
+export function nodeList(reason: NodeReason): string | undefined {
   return wordsFrom(NODE, reason);
+}
+
+export function nodeWords(reason: NodeReason): string | undefined {
+  const text = nodeList(reason);
+  return text && oneLine(text);
 }
 
 const STOPPED: Words<StoppedReason> = {
   NO_DC: () => "there is no DC: nothing is decided",
-  NO_QUORUM: () => "this partition has no quorum",
+  NO_QUORUM: () => "this side has no quorum",
   UNKNOWN: ({ nodes }) => `the status of ${listed(nodes)} has not arrived`,
   STARTS: ({ nodes, hold }) => {
     const wait = hold && holdWords(hold);
@@ -89,15 +96,9 @@ const STOPPED: Words<StoppedReason> = {
   },
   UNMANAGED: () => "it is unmanaged, so it is not started",
   NO_CANDIDATE: () => "no node is allowed to run it",
-  NO_NODE: ({ obstacles }) => joined(obstacleWords(obstacles)),
-  HELD_BACK: ({ obstacles }) => joined(obstacleWords(obstacles)),
+  NO_NODE: ({ obstacles }) => obstacleList(obstacles),
+  HELD_BACK: ({ obstacles }) => obstacleList(obstacles),
 };
-
-function joined([first = "", ...others]: readonly string[]): string {
-  const rest = others.map((line) => line.trim()).join("; ");
-  if (rest === "") return first;
-  return first.endsWith(":") ? `${first} ${rest}` : `${first}; ${rest}`;
-}
 
 /** Whether a resource is shown as stopped only because its state is unknown. */
 export function isUnknown({ whyStopped }: { readonly whyStopped?: StoppedReason }): boolean {
@@ -109,8 +110,14 @@ export function isUnreachable({ why }: { readonly why?: NodeReason }): boolean {
   return why?.code === "LOST" || why?.code === "UNHEARD" || why?.code === "UNSEEN";
 }
 
-export function stoppedWords(reason: StoppedReason): string | undefined {
+/** May have a list; `stoppedWords` is the same on one line. */
+export function stoppedList(reason: StoppedReason): string | undefined {
   return wordsFrom(STOPPED, reason);
+}
+
+export function stoppedWords(reason: StoppedReason): string | undefined {
+  const text = stoppedList(reason);
+  return text && oneLine(text);
 }
 
 const BLOCKED: Words<BlockedReason> = {

@@ -168,8 +168,10 @@ export function scheduleFencingAndShutdowns(ws: WorkingSet): void {
       else shutdowns.push(shutdown);
     }
     if (node.unclean) {
-      const why = ws.quorate ? "there is no fencing" : "there is no quorum";
-      const message = `${node.name} may still run resources, and cannot be fenced: ${why}`;
+      // One of two nodes fences the other to gain quorum, outside any plan.
+      const message = ws.quorate
+        ? `${node.name} may still run resources, and cannot be fenced: there is no fencing`
+        : `${node.name} may still run resources, which are not taken over until this side has quorum`;
       ws.notice("warn", "unfenceable", message, { node: node.name });
     }
   }

@@ -7,7 +7,7 @@ import type { WorkingSet } from "../state/working-set.ts";
 
 /** Explains why a node cannot run resources; returns undefined if it can. */
 export function nodeProblem(node: Node): string | undefined {
-  if (node.unclean) return `${node.name} is unclean`;
+  if (node.unclean) return `${node.name} must be fenced`;
   if (node.standbyOnFail) return `${node.name} is in standby after a failure`;
   if (node.pending) return `${node.name} is still joining`;
   if (node.isWitness) return `${node.name} is a witness`;

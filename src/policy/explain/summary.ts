@@ -159,12 +159,25 @@ function furtherStops(resource: Resource, shown: readonly SummaryRow[]): Summary
   });
 }
 
+/** Under `stop_unexpected`, the start of the copy that stays is only a pseudo-action. */
+function withRetainedCopy({ actions, assignment, found }: Resource, shown: SummaryRow): SummaryRow {
+  const { node } = assignment;
+  const stays = actions.stopUnexpected && node !== undefined && found.runningOn.includes(node);
+  const isRestart = shown.action === "restart" || shown.action === "move";
+  if (!stays || !isRestart || shown.fromRole !== shown.toRole) return shown;
+  const { reason: _, blocked: __, ...rest } = shown;
+  return { ...rest, action: "keep", from: node.name, to: node.name };
+}
+
 function collectRows(ws: WorkingSet, resource: Resource, rows: SummaryRow[]): void {
   if (resource.variant === "primitive") {
     const shown = primitiveRows(resource);
-    // Pacemaker's summary names only one of the nodes.
-    if (ws.definition.earlier !== undefined) rows.push(...furtherStops(resource, shown));
-    rows.push(...shown);
+    if (ws.definition.earlier === undefined) rows.push(...shown);
+    else {
+      // Pacemaker's summary names only one of the nodes, and shows a copy that stays as restarted.
+      const own = shown.map((each) => withRetainedCopy(resource, each));
+      rows.push(...furtherStops(resource, own), ...own);
+    }
   }
   for (const child of resource.children) collectRows(ws, child, rows);
 }

@@ -352,7 +352,7 @@ function banFailed(ws: WorkingSet, resource: Resource, node: Node): void {
   const { count } = ws.services.failcount(resource, node);
   const isFatal = count >= INFINITY_SCORE;
   const reached = `migration-threshold ${resource.config.migrationThreshold} reached`;
-  banTree(banned, node, isFatal ? "a fatal failure there" : reached);
+  banTree(banned, node, isFatal ? "it has failed there" : reached);
 }
 
 function banTree(resource: Resource, node: Node, why: string): void {

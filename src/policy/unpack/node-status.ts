@@ -92,7 +92,7 @@ function onlineWithFencing(ws: WorkingSet, node: Node, status: NodeStatus): bool
   } else if (status.expected === undefined || status.expected === "down") {
     comingUp(ws, node, status, member || daemon);
   } else if (!member) {
-    requestFencing(ws, node, "peer is no longer part of the cluster", true);
+    requestFencing(ws, node, "it is no longer part of the cluster", true);
   } else if (!daemon) {
     requestFencing(ws, node, "peer process is no longer available");
   } else if (status.join === "pending" || status.join === "down") {

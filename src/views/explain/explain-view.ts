@@ -1,7 +1,7 @@
 import { spanText } from "../../core/span-text.ts";
 import { agoText, clockText, remainingText } from "../../core/time-text.ts";
 import { nodeDetail } from "../../health/node-problems.ts";
-import { stoppedText } from "../../health/stopped-problems.ts";
+import { stoppedDetails } from "../../health/stopped-problems.ts";
 import { warningText } from "../../health/warning.ts";
 import { graceReasonWords } from "../../model/definition/grace-period.ts";
 import type { ExplainReport } from "../../model/reports/control.ts";
@@ -75,7 +75,17 @@ function fencingLines({ report, status }: Explained, paint: Paint): string[] {
 function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): string[] {
   const where = row.nodes.length === 0 ? "" : ` on ${row.nodes.map(plain).join(", ")}`;
   const since = row.since === null ? "" : `, since ${clockText(row.since, status.at)}`;
-  const lines = [`${paint("bold", plain(row.id))} is ${row.role}${where}${since}`];
+  const state =
+    row.mayRunOn === undefined
+      ? `is ${row.role}${where}${since}`
+      : `may run on ${plain(row.mayRunOn.join(" or "))}, which cannot be reached`;
+  const lines = [`${paint("bold", plain(row.id))} ${state}`];
+  const failures = status.failures.filter((each) => each.resource === row.id);
+  const cause = blockingFailure(row, failures);
+  lines.push(...blockedLines(row, cause, status, paint));
+  for (const failure of failures) {
+    if (failure !== cause) lines.push(`  ${failureLine(failure, status)}`);
+  }
   if (row.targetRole === "Stopped") {
     const isAll = status.warnings.some(({ code }) => code === "ALL_STOPPED");
     lines.push(`  it is to be stopped (${isAll ? "stop-all-resources" : "target-role: Stopped"})`);
@@ -87,16 +97,9 @@ function rowLines(row: ResourceReport, status: StatusReport, paint: Paint): stri
     const when = `at ${clockText(at, status.at)}, in ${remainingText(at, status.at)}`;
     lines.push(`  it goes back to ${plain(node)} ${when}, if that node stays healthy`);
   }
-  const stopped = stoppedText(row);
-  if (stopped !== null) lines.push(`  ${plain(stopped)}`);
-  lines.push(...graceLines(row, status), ...holdLines(row, status));
-  const failures = status.failures.filter((each) => each.resource === row.id);
-  const cause = blockingFailure(row, failures);
-  lines.push(...blockedLines(row, cause, status, paint));
-  for (const failure of failures) {
-    if (failure !== cause) lines.push(`  ${failureLine(failure, status)}`);
-  }
-  return lines;
+  const stopped = stoppedDetails(row);
+  if (stopped !== null) lines.push(...listLines(stopped, "  ", "    "));
+  return [...lines, ...graceLines(row, status), ...holdLines(row, status)];
 }
 
 /** The holds that the reason for a stopped resource, its grace period and its block do not already name. */

@@ -15,14 +15,14 @@ export function failoverLines({ resources }: StatusReport, paint: Paint): string
     return rows.length === 0 ? [] : ["", paint("bold", title), ...columns(rows, "  ")];
   };
   return [
-    ...section("Down at worst", "worstFailover"),
+    ...section("Down at worst, if every step runs into its timeout", "worstFailover"),
     ...section("Expected outage, by measured times", "failover"),
   ];
 }
 
 function timesRow(resource: string, { nodeLost, failed }: FailoverTimes): string[] {
-  const whenFailed = failed ? `failed: ${timeText(failed)}` : "failed: nothing monitors it";
-  return [plain(resource), `node lost: ${timeText(nodeLost)}`, whenFailed];
+  const whenFailed = `if it fails: ${failed ? timeText(failed) : "nothing monitors it"}`;
+  return [plain(resource), `if its node is lost: ${timeText(nodeLost)}`, whenFailed];
 }
 
 function timeText({ ms, largest, parts }: FailoverTime): string {
@@ -36,23 +36,17 @@ const TOLD_MAX = 12;
 
 /** Lists worst-case outages computed from the definition's timeouts, longest first. */
 export function longestFailovers(times: ReadonlyMap<string, FailoverTimes>): string[] {
-  const longest = [...times]
-    .map(([id, { nodeLost, failed }]) => {
-      const isFailure = failed !== undefined && failed.ms > nodeLost.ms;
-      return isFailure
-        ? { id, when: "when it fails", time: failed }
-        : { id, when: "when its node is lost", time: nodeLost };
-    })
-    .sort((a, b) => b.time.ms - a.time.ms);
-  const [worst] = longest;
-  if (worst === undefined) return [];
-  const first = `longest outage by the timeouts: ${plain(worst.id)}, ${worst.when}: ${timeText(worst.time)}`;
-  if (longest.length === 1) return [first];
-  const told = longest.slice(0, TOLD_MAX);
-  const rows = told.flatMap(({ id }) => {
-    const own = times.get(id);
-    return own === undefined ? [] : [timesRow(id, own)];
-  });
-  const rest = longest.length - told.length;
-  return [first, ...columns(rows, "  "), ...(rest > 0 ? [`  and ${rest} more: --json`] : [])];
+  if (times.size === 0) return [];
+  const worst = ({ nodeLost, failed }: FailoverTimes): number =>
+    Math.max(nodeLost.ms, failed?.ms ?? 0);
+  const told = [...times].sort(([, a], [, b]) => worst(b) - worst(a)).slice(0, TOLD_MAX);
+  const rest = times.size - told.length;
+  return [
+    "down at worst, if every step runs into its timeout (a failover is usually much faster):",
+    ...columns(
+      told.map(([id, own]) => timesRow(id, own)),
+      "  ",
+    ),
+    ...(rest > 0 ? [`  and ${rest} more: --json`] : []),
+  ];
 }

@@ -4,6 +4,7 @@ import { remainingText } from "../../core/time-text.ts";
 import { isGone } from "../../health/report-facts.ts";
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { listed } from "../../model/text/obstacles.ts";
 import { isUnknown } from "../../model/text/status-words.ts";
 import { columns } from "../format/columns.ts";
 import { type Paint, plain, type Style } from "../format/paint.ts";
@@ -141,15 +142,17 @@ function notes(resource: ResourceReport, report: StatusReport): string[] {
   if (resource.blocked !== null) found.push("BLOCKED");
   if (resource.failed) found.push("FAILED");
   if (resource.orphan) found.push(resource.clone === null ? "orphan" : "one too many");
-  if (!resource.managed) found.push("unmanaged");
+  if (!resource.managed && resource.blocked === null) found.push("unmanaged");
   if (resource.targetRole === "Stopped") found.push("stopped on purpose");
   const { failback } = resource;
   if (failback !== undefined) {
     found.push(`goes back to ${failback.node} in ${remainingText(failback.at, report.at)}`);
   }
+  const fatal = resource.failcounts.filter(({ count }) => count >= INFINITY_SCORE);
+  if (fatal.length > 0) found.push(`failed on ${listed(fatal.map(({ node }) => node))}`);
   for (const { node, count } of resource.failcounts) {
-    const text = count >= INFINITY_SCORE ? "fatal failure" : countText(count, "failure");
-    if (count > 0) found.push(`${text} on ${node}`);
+    if (count > 0 && count < INFINITY_SCORE)
+      found.push(`${countText(count, "failure")} on ${node}`);
   }
   return found;
 }

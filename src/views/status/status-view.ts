@@ -95,7 +95,12 @@ export function forecastLines(
   { nodeLosses, siteLosses = [] }: StatusReport,
   problems: readonly Problem[],
 ): string[] {
-  const isReported = problems.some(({ code }) => code === "FAILOVER_GAP");
+  // "Would survive" must not stand above an outage.
+  const isReported = problems.some(
+    ({ code, impact }) =>
+      code === "FAILOVER_GAP" ||
+      (impact === "outage" && nodeLosses?.every(({ survives }) => survives)),
+  );
   return nodeLosses === undefined || isReported
     ? []
     : [nodeLossWords([...nodeLosses, ...siteLosses])];
@@ -106,10 +111,17 @@ export function clusterFacts(report: StatusReport): string[] {
   const { quorum, definition } = report;
   return [
     decider(report),
-    `${quorum.quorate ? "quorate" : "NOT quorate"}, ${quorum.votes} of ${quorum.expected} votes`,
+    `${quorum.quorate ? "quorate" : "NOT quorate"}, ${quorum.votes} of ${quorum.expected} votes${uncounted(report)}`,
     ...tieBreakerFact(quorum.tieBreaker),
     definition === null ? "no definition yet" : `definition ${definition.version}`,
   ];
+}
+
+/** Explains why fewer votes are expected than the nodes have. */
+function uncounted({ nodes, quorum }: StatusReport): string {
+  const count = nodes.reduce((sum, { votes }) => sum + votes, 0) - quorum.expected;
+  if (count <= 0 || quorum.expected === 0 || nodes.every(({ state }) => UP.has(state))) return "";
+  return ` (${count} more ${count === 1 ? "counts once its node is" : "count once their nodes are"} back)`;
 }
 
 /** A partition without quorum has no DC, only an acting node that enforces no-quorum-policy. */
@@ -153,15 +165,15 @@ function transitionLines(report: StatusReport, paint: Paint): string[] {
   if (transition.state !== "running") return [];
   // Actions started by an earlier transition continue in this one.
   const began = [transition.startedAt ?? at, ...transition.running.map((each) => each.since)];
-  const since = transition.startedAt === null ? "" : `, for ${spanText(at - Math.min(...began))}`;
-  const head = `Under way: ${transition.done} of ${transition.total} actions done${since}`;
-  const rows = transition.running.map((each) => [
-    plain(each.operation),
-    plain(each.resource ?? ""),
-    `on ${plain(each.node)}`,
-    `for ${spanText(at - each.since)} of at most ${spanText(each.timeoutMs)}`,
+  const since = transition.startedAt === null ? "" : ` for ${spanText(at - Math.min(...began))}`;
+  const rows = transition.running.map(({ operation, resource, node, ...each }) => [
+    plain(resource === null ? `${operation} of ${node}` : `${operation} of ${resource} on ${node}`),
+    `has been running for ${spanText(at - each.since)} (timeout: ${spanText(each.timeoutMs)})`,
   ]);
-  return ["", paint("bold", head), ...columns(rows, "  ")];
+  // A count would mislead: it includes monitors and pseudo-actions.
+  const hasMore = transition.total - transition.done > rows.length;
+  const more = hasMore ? ["  further steps follow"] : [];
+  return ["", paint("bold", `Under way${since}`), ...columns(rows, "  "), ...more];
 }
 
 const STATE_STYLE: Readonly<Record<NodeState, Style>> = {
