@@ -23,12 +23,14 @@ import type {
   TimelineEntry,
 } from "../model/reports/control.ts";
 import type { StatusReport } from "../model/reports/status-report.ts";
+import { WHOLE_TIMELINE } from "../monitoring/availability.ts";
 import { clusterMetrics } from "../monitoring/cluster-metrics.ts";
 import type { EventCounts } from "../monitoring/event-counts.ts";
 import { healthProblems, type Observed } from "../monitoring/observed.ts";
 import { type AddressResource, addressResources } from "../policy/address-resources.ts";
 import { PageControl } from "./web/page-control.ts";
 import { PageQueries } from "./web/page-queries.ts";
+import { type ResourcePast, resourcePast } from "./web/resource-past.ts";
 import { type AskHealth, resourceRoute } from "./web/resource-route.ts";
 import { StatusPage } from "./web/status-page.ts";
 
@@ -68,6 +70,7 @@ export class Monitoring {
   #reportedAt: Instant | undefined;
   #refreshing: Promise<void> | undefined;
   #timeline: readonly TimelineEntry[] = [];
+  #past: { readonly value: ResourcePast; readonly keptUntil: Instant } | undefined;
   #addresses: readonly AddressResource[] = [];
   #places: ReadonlyMap<string, readonly string[]> = new Map();
   #refreshedAt: Instant = Number.NEGATIVE_INFINITY;
@@ -93,6 +96,7 @@ export class Monitoring {
         return {
           ...observed,
           timeline: this.#timeline,
+          past: await this.#pastOf(observed),
           addresses: this.#addresses,
           places: this.#places,
           isControlled: this.#control.isOffered,
@@ -187,6 +191,18 @@ export class Monitoring {
     const { node: self, version } = this.#options;
     const ageMs = this.#reportedAt === undefined ? undefined : monotonic() - this.#reportedAt;
     return { self, version, ageMs, report: this.#report, peers: this.#peers };
+  }
+
+  /** Reading the whole timeline takes long in a large cluster, so it may take only a small share of the time. */
+  async #pastOf({ report }: Observed): Promise<ResourcePast | undefined> {
+    if (report === undefined || report.isOwnView === true) return undefined;
+    if (this.#past !== undefined && monotonic() < this.#past.keptUntil) return this.#past.value;
+    const began = monotonic();
+    const timeline = await this.#ask({ method: "timeline", limit: WHOLE_TIMELINE });
+    const value = resourcePast(report, timeline ?? []);
+    const restMs = Math.min((monotonic() - began) * SCRAPED.share, REST_MAX_MS);
+    this.#past = { value, keptUntil: monotonic() + restMs };
+    return value;
   }
 
   async #refresh(): Promise<void> {

@@ -80,7 +80,17 @@ export function serviceRecord(
   const watch = new ServiceWatch(begin, active, first.clone !== null);
   for (const event of events) watch.take(event);
   const since = rows.find((row) => serving.length === 0 || serving.includes(row))?.since ?? null;
-  return watch.end({ begin, now, since, isActive: serving.length > 0, isMissed });
+  const definedAt = Math.min(now, Math.max(begin, firstMention(first.resource, known) ?? begin));
+  return watch.end({ definedAt, now, since, isActive: serving.length > 0, isMissed });
+}
+
+/** The earliest time at which the timeline shows that the resource was defined. */
+function firstMention(id: string, known: readonly TimelineEntry[]): WallTime | undefined {
+  for (const { at, resource, outages } of known) {
+    const since = outages?.find(({ name }) => name === id)?.since;
+    if (since !== undefined || resource !== undefined) return since ?? at;
+  }
+  return known.findLast(({ fact }) => fact?.code === "DEFINITION_APPLIED")?.at;
 }
 
 function isUp(role: ResourceReport["role"]): boolean {
@@ -206,7 +216,8 @@ function activeBefore(events: readonly ServiceEvent[], nodes: readonly string[])
 }
 
 interface Ending {
-  readonly begin: WallTime;
+  /** The start of the record of a resource that has not run within the timeline. */
+  readonly definedAt: WallTime;
   readonly now: WallTime;
   /** When the resource entered its current state; null if unknown. */
   readonly since: WallTime | null;
@@ -249,17 +260,14 @@ class ServiceWatch {
     this.#down = { from: Math.max(onset, upSince), isPlanned };
   }
 
-  end({ begin, now, since, isActive, isMissed }: Ending): ServiceRecord | undefined {
+  end({ definedAt, now, since, isActive, isMissed }: Ending): ServiceRecord | undefined {
     if (this.#from === undefined && !isActive && !isMissed) return undefined;
     const changed = since ?? now;
     if (isActive) this.#close(Math.max(this.#down?.from ?? 0, Math.min(changed, now)));
-    else if (this.#from === undefined) {
-      // It has not run within the timeline, and may not have been defined for all of it.
-      this.#from = Math.min(now, Math.max(begin, since ?? begin));
-      this.#down = { from: this.#from, isPlanned: false };
-    } else if (isMissed) this.#down ??= { from: Math.min(changed, now), isPlanned: false };
+    else if (this.#from === undefined) this.#down = { from: definedAt, isPlanned: false };
+    else if (isMissed) this.#down ??= { from: Math.min(changed, now), isPlanned: false };
     this.#close(now);
-    return { from: this.#from ?? begin, outages: this.#outages };
+    return { from: this.#from ?? definedAt, outages: this.#outages };
   }
 
   #move({ kind, node }: ServiceEvent): void {

@@ -20,24 +20,19 @@ test("on top is what status has on top, and an address has its holder", () => {
     headline: "all is well; 2 of 2 nodes up, 1 of 1 resource running",
     isWell: true,
     nodes: [
-      { name: "n1", resources: [{ id: "vip" }], links: [{ address: "10.0.0.1", state: "up" }] },
+      { name: "n1", resources: ["vip"], links: [{ address: "10.0.0.1", state: "up" }] },
       { name: "n2", resources: [] },
     ],
-    addresses: [{ address: "10.0.0.100", nodes: ["n1"], since: AT - 60_000 }],
+    resources: [{ id: "vip", label: "10.0.0.100", nodes: ["n1"], since: AT - 60_000 }],
     links: [{ from: "n2", to: "n1", roundTripMs: 2 }],
   });
-});
-
-test("an address that nobody holds has no time since which it is held", () => {
-  const resources = [sampleResource({ role: "Stopped", nodes: [], stoppedReason: "no node may" })];
-  const state = pageState({ ...SOURCE, report: sampleReport({ resources }) }, AT);
-  expect(state).toMatchObject({ isWell: false, addresses: [{ nodes: [], since: null }] });
 });
 
 test("an answer that is old is called so, and before the first one nothing is well", () => {
   expect(pageState({ ...SOURCE, ageMs: 60_000 }, AT)).toMatchObject({
     isWell: false,
-    problems: [{ severity: "error", text: expect.stringContaining("the DC is silent") }],
+    problems: [{ severity: "error", code: "STATUS_STALE" }],
+    resources: [{ state: "Last seen: Started", tone: "unknown" }],
   });
   expect(pageState({ ...SOURCE, report: undefined }, AT)).toMatchObject({ isWell: false });
 });
@@ -53,5 +48,5 @@ test("a resource whose state is not known is not called stopped", () => {
   const whyStopped = { code: "NO_DC" } as const;
   const row = sampleResource({ role: "Stopped", nodes: [], whyStopped, stoppedReason: "no DC" });
   const state = pageState({ ...SOURCE, report: sampleReport({ dc: null, resources: [row] }) }, AT);
-  expect(state).toMatchObject({ resources: [{ id: "vip", role: "Unknown" }] });
+  expect(state).toMatchObject({ resources: [{ id: "vip", state: "Unknown" }] });
 });

@@ -61,11 +61,16 @@ describe.skipIf(
 
   test("it shows who holds what, and why", async () => {
     await until("it is filled", async () => /3 of 3 resources/.test(await text("#headline")));
-    expect(await text("#addresses")).toMatch(/10\.77\.0\.100\s+node1\s+.*ago.*\s+vip/);
+    expect(await text("[data-id=vip]")).toMatch(
+      /vip\s+10\.77\.0\.100\s+Started\s+node1\s[\s\S]*for \d/,
+    );
+    const alternative = `document.querySelector("[data-id=vip] [role=img]").ariaLabel`;
+    expect(await browser.evaluate(alternative)).toMatch(/^In the last .*before is unknown/);
     expect(await text("[aria-label=node1]")).toMatch(/online[\s\S]*vip[\s\S]*web/);
     expect(await text("#links")).toMatch(/node2\s+node1\s+0: up 1: up/);
-    await browser.evaluate(`document.querySelector("#why summary").click()`);
-    await until("it says why", async () => /it stays on node1/.test(await text("#why")));
+    await browser.evaluate(`document.querySelector("[data-id=vip] button").click()`);
+    await until("it says why", async () => /it stays on node1/.test(await text("#ask")));
+    await browser.press("Escape");
     await browser.shots("well");
   }, 60_000);
 
@@ -120,6 +125,35 @@ describe.skipIf(
     await until("it is back", async () => /online/.test(await text("[aria-label=node3]")));
   }, 60_000);
 
+  test("a problem's command keeps the focus during updates, and is copied without TLS", async () => {
+    const node = lab.node("node2");
+    const command = "paceline resource cleanup api";
+    await node.paceline("resource", "update", "api", "fail=start");
+    await until("it is stopped", async () => /Stopped/.test(await text("[data-id=api] .bad")));
+    await until("it has failed everywhere", async () =>
+      (await text("#problems")).includes(command),
+    );
+    await node.paceline("wait", "30s");
+    const button = `document.querySelector('[aria-label="Copy ${command}"]')`;
+    await until("the button has the focus", async () =>
+      browser.evaluate(`${button}?.focus(), document.activeElement === ${button}`).then(Boolean),
+    );
+    const before = await text("[data-id=api] .since");
+    await until("an update", async () => (await text("[data-id=api] .since")) !== before);
+    expect(await browser.evaluate("typeof navigator.clipboard")).toBe("undefined");
+    await browser.press("Enter");
+    await until("it is copied", async () => (await text("button:focus")) === "Copied");
+    await browser.shots("problem");
+    await browser.evaluate(`document.body.appendChild(document.createElement("textarea")).focus()`);
+    await browser.call("Input.dispatchKeyEvent", { type: "keyDown", commands: ["paste"] });
+    expect(await browser.evaluate("document.activeElement.value")).toBe(command);
+    await browser.evaluate("document.activeElement.remove()");
+    await node.paceline("resource", "update", "api", "fail=");
+    await node.paceline("resource", "cleanup", "api");
+    await until("it runs", async () => /Started/.test(await text("[data-id=api] .good")));
+    expect(await text("[data-id=api] .failure")).toContain("told to fail");
+  }, 90_000);
+
   test("a cable is cut, and the page shows it and the takeover after it", async () => {
     lab.setCable(lab.node("node1"), false);
     await until("it is seen", async () => /offline|unclean/.test(await text("[aria-label=node1]")));
@@ -127,11 +161,15 @@ describe.skipIf(
       headline: expect.stringContaining("problem"),
       seesAll: false,
     });
-    await until("the address has moved", async () => /node3|node2/.test(await text("#addresses")));
+    const holder = "[data-id=vip] .where";
+    await until("the address has moved", async () => /node3|node2/.test(await text(holder)));
     // A node that waits for a processor may have been missed before.
     const newest = "#incidents article:first-child";
     await until("the incident is over", async () => (await text(newest)).includes("settled"));
     expect(await text(newest)).toMatch(/detection [\d.]+ m?s[\s\S]*recovery [\d.]+ m?s/);
+    const failure = "[data-id=vip] .failure";
+    await until("the cause is shown", async () => (await text(failure)).includes("node1 was lost"));
+    expect(await text("[data-id=vip] .day")).toMatch(/^\s*down /);
     await browser.shots("failover");
     lab.setCable(lab.node("node1"), true);
     await until("it is back", async () => (await text("[aria-label=node1]")).includes("online"));

@@ -101,11 +101,11 @@ test.skipIf(
     try {
       await browser.call("Page.navigate", { url: "http://10.77.0.2:9770/" });
       await report("node3", "following sync=yes", 1_572_864);
-      await shows("[aria-label=node3]", "following, synchronous, lag 1.5 MiB");
+      await shows("#resources", "following, synchronous, lag 1.5 MiB");
       await report("node2", "disconnected", 900);
-      await shows("[aria-label=node2]", "disconnected, lag 900 B");
+      await shows("#resources", "disconnected, lag 900 B");
       await shows("main", "on node2 does not follow the primary");
-      expect(await browser.text("[aria-label=node1]")).toContain("Promoted");
+      expect(await browser.text("[aria-label=node1]")).toContain("(promoted)");
       await browser.shots("replication");
     } finally {
       await browser.close();

@@ -1,7 +1,6 @@
 import type { WallTime } from "../../core/units.ts";
 import { nodeDetail } from "../../health/node-problems.ts";
 import { findProblems, isHealthy } from "../../health/problems.ts";
-import { isGone } from "../../health/report-facts.ts";
 import type { ExplainReport, TimelineEntry } from "../../model/reports/control.ts";
 import { shownPhase } from "../../model/reports/incident-times.ts";
 import { hasQuorum } from "../../model/reports/service-report.ts";
@@ -14,15 +13,18 @@ import { clusterWideReport, type Observed } from "../../monitoring/observed.ts";
 import { movePlaces, pageOffers } from "../../monitoring/page-commands.ts";
 import type { AddressResource } from "../../policy/address-resources.ts";
 import { stateWords } from "../../views/explain/explain-view.ts";
-import { replicationNotes } from "../../views/status/replication-text.ts";
-import { isStoppedOnPurpose, isUnconfirmed, shownRole } from "../../views/status/resource-view.ts";
+import { isUnconfirmed } from "../../views/status/resource-view.ts";
 import { listenText, serverWords } from "../../views/status/service-view.ts";
 import { clusterFacts, forecastLines, summaryLine } from "../../views/status/status-view.ts";
+import { shownProblem } from "./problem-parts.ts";
+import type { ResourcePast } from "./resource-past.ts";
+import { resourceTable } from "./resource-table.ts";
 
 export interface PageSource extends Observed {
   /** False if the last query failed, as during an election; `report` is then the previous one. */
   readonly isAnswered: boolean;
   readonly timeline: readonly TimelineEntry[];
+  readonly past?: ResourcePast | undefined;
   readonly addresses: readonly AddressResource[];
   /** The addresses of each node, one for each link. */
   readonly places: ReadonlyMap<string, readonly string[]>;
@@ -40,31 +42,31 @@ export function pageState(source: PageSource, at: WallTime): object {
   // The report may be cached, or be the last one received a long time ago.
   const aged = report.isOwnView === true ? report : { ...report, ageMs: ageMs ?? 0 };
   const problems = findProblems(aged);
-  const resources = report.resources.filter((row) => !isGone(row) && !isStoppedOnPurpose(row));
+  const isClusterWide = clusterWideReport(source) !== undefined;
+  // The timeline of a node that is cut off lacks what the others have done since.
+  const past = isClusterWide ? source.past : source.past && { ...source.past, records: new Map() };
   const links = linkRows(source, report);
   const ends = linkEnds(source.places, links);
   return {
     ...{ self, version: source.version, at },
     ...{ cluster: report.cluster, headline: summaryLine(aged, problems) },
     // An isolated node knows only its own resources.
-    seesAll: clusterWideReport(source)?.resources.some(isUnconfirmed) === false,
+    seesAll: isClusterWide && !report.resources.some(isUnconfirmed),
     isWell: isHealthy(problems),
     worst: problems[0]?.severity ?? "info",
     facts: [`seen by ${self}`, ...clusterFacts(report), ...forecastLines(report, problems)],
-    problems: problems.map(({ code, severity, text, help }) => ({ code, severity, text, help })),
+    problems: problems.map(shownProblem),
     nodes: report.nodes.map((node) => ({
       ...{ name: node.name, state: node.state, role: node.role, isDc: node.isDc },
       detail: nodeDetail(node),
       isUnreachable: isUnreachable(node) || node.state === "unclean",
       ...(node.mayStillRun && { mayStillRun: node.mayStillRun }),
       links: ends.get(node.name) ?? [],
-      resources: resources.filter(({ nodes }) => nodes.includes(node.name)).map(shownResource),
+      resources: report.resources.filter(({ nodes }) => nodes.includes(node.name)).map(heldName),
     })),
-    nowhere: resources.filter(({ nodes }) => nodes.length === 0).map(shownResource),
-    addresses: addressRows(source, report),
     services: serviceRows(report),
     links,
-    resources: resources.map((row) => ({ id: row.id, role: shownRole(row), nodes: row.nodes })),
+    resources: resourceTable({ report, problems, past, addresses: source.addresses, at }),
     incidents: incidentsOf(timeline).slice(0, INCIDENTS_MAX).map(shownIncident),
     changes: timeline
       .filter(({ incident }) => incident === undefined)
@@ -78,7 +80,7 @@ export function pageState(source: PageSource, at: WallTime): object {
 
 function waiting({ self, version }: PageSource, at: WallTime): object {
   const headline = "this daemon has not seen the cluster yet";
-  const lists = { problems: [], nodes: [], nowhere: [], addresses: [], services: [] };
+  const lists = { problems: [], nodes: [], services: [] };
   const rest = {
     facts: [`seen by ${self}`],
     links: [],
@@ -117,23 +119,8 @@ function serviceRows({ services = [] }: StatusReport): object[] {
   }));
 }
 
-function shownResource(row: ResourceReport): object {
-  const { id, group, failed, blocked } = row;
-  const since = isUnconfirmed(row) ? null : row.since;
-  const shown = { id, role: shownRole(row), since, group, isBad: failed || blocked !== null };
-  const replication = replicationNotes(row).join(", ");
-  return replication === "" ? shown : { ...shown, replication };
-}
-
-function addressRows({ addresses }: PageSource, report: StatusReport): object[] {
-  return addresses.flatMap(({ id, address }) =>
-    report.resources
-      .filter((row) => row.resource === id)
-      .map(({ id: resource, nodes: last, since, mayRunOn = [] }) => {
-        const nodes = last.filter((node) => !mayRunOn.includes(node));
-        return { address, resource, nodes, since: nodes.length === 0 ? null : since };
-      }),
-  );
+function heldName(row: ResourceReport): string {
+  return row.role === "Promoted" ? `${row.id} (promoted)` : row.id;
 }
 
 function shownIncident({ entries, ...incident }: Incident): object {

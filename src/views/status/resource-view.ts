@@ -130,7 +130,8 @@ function roleStyle(resource: ResourceReport): Style {
   return resource.targetRole === "Stopped" ? "dim" : "yellow";
 }
 
-function notes(resource: ResourceReport, report: StatusReport): string[] {
+/** The replication, the running operation, and absent nodes. */
+export function activityNotes(resource: ResourceReport, report: StatusReport): string[] {
   const { pending } = resource;
   const found = replicationNotes(resource);
   if (pending !== null) {
@@ -139,6 +140,11 @@ function notes(resource: ResourceReport, report: StatusReport): string[] {
   }
   if (resource.mayRunOn !== undefined) found.push(`may run on ${resource.mayRunOn.join(" or ")}`);
   else if (resource.missingOn !== undefined) found.push(`${resource.missingOn} is offline`);
+  return found;
+}
+
+function notes(resource: ResourceReport, report: StatusReport): string[] {
+  const found = activityNotes(resource, report);
   if (resource.blocked !== null) found.push("BLOCKED");
   if (resource.failed) found.push("FAILED");
   if (resource.orphan) found.push(resource.clone === null ? "orphan" : "one too many");

@@ -10,22 +10,12 @@ const cards = new Map();
 /** An age in whole units, because a figure that changes constantly is hard to read. */
 const age = (at, now) => span(Math.max(0, Math.floor((now - at) / 1000) * 1000));
 
-function held({ id, role, since: at, isBad, replication }, now) {
-  const state = [role === "Started" ? "" : role, at === null ? "" : `for ${age(at, now)}`].filter(Boolean);
-  return make("li", {}, make("span", { class: isBad && "bad" }, isBad ? `✗ ${id}` : id), make("span", { class: "quiet" }, [state.join(" "), replication].filter(Boolean).join(", ")));
-}
+/** The table of resources lists them all. */
+const HELD_MAX = 12;
 
-/** Lists resources, with the members of a group under its name. */
-function heldList(resources, now) {
-  const groups = new Map();
-  for (const each of resources) {
-    const key = each.group ?? `\n${each.id}`;
-    groups.set(key, [...(groups.get(key) ?? []), each]);
-  }
-  return make("ul", { class: "held" }, [...groups].flatMap(([group, members]) => {
-    const rows = members.map((each) => held(each, now));
-    return group.startsWith("\n") ? rows : make("li", { class: "group" }, make("span", { class: "quiet" }, group), make("ul", {}, rows));
-  }));
+function heldList(names) {
+  const more = names.length - HELD_MAX;
+  return make("ul", { class: "held" }, names.slice(0, HELD_MAX).map((name) => make("li", {}, name)), more > 0 ? make("li", { class: "quiet more" }, `and ${more} more`) : undefined);
 }
 
 function cables(name, links) {
@@ -34,7 +24,7 @@ function cables(name, links) {
       make("li", { class: ENDS[state], style: `--n: ${number}` }, make("i", { "aria-hidden": "true" }), `${state} `, make("span", { class: "quiet" }, address))));
 }
 
-function node(each, now, seesAll) {
+function node(each, seesAll) {
   const tags = [each.isDc ? "DC" : undefined, each.role === "witness" ? "witness" : undefined].filter(Boolean);
   const none = each.role === "witness" ? "votes, and runs nothing" : !each.isUnreachable && (seesAll || each.state === "online") ? "runs nothing" : `what it runs is ${UNKNOWN}`;
   const shownNow = make("div", {},
@@ -43,7 +33,7 @@ function node(each, now, seesAll) {
       make("span", { class: STATES[each.state] ?? "bad" }, each.state),
       make("span", { class: "quiet" }, tags.join(", "))),
     each.detail && make("p", { class: "quiet" }, each.detail),
-    each.resources.length > 0 ? heldList(each.resources, now) : make("p", { class: "quiet" }, each.mayStillRun ? `may still run ${each.mayStillRun.join(", ")}` : none));
+    each.resources.length > 0 ? heldList(each.resources) : make("p", { class: "quiet" }, each.mayStillRun ? `may still run ${each.mayStillRun.join(", ")}` : none));
   const cell = cards.get(each.name) ?? make("div", { class: "node" }, make("article", { class: "card", "aria-label": each.name }, shownNow, whatIfButton(each.name)), cables(each.name, []));
   cards.set(each.name, cell);
   const [card, ends] = cell.children;
@@ -51,12 +41,6 @@ function node(each, now, seesAll) {
   card.lastChild.hidden = !["online", "standby", "maintenance"].includes(each.state);
   ends.replaceWith(cables(each.name, each.links ?? []));
   return cell;
-}
-
-/** The card for resources that run on no node. */
-function nowhere(resources, now) {
-  if (resources.length === 0) return [];
-  return [make("div", { class: "node" }, make("article", { class: "card nowhere", "aria-label": "on no node" }, make("div", {}, make("h3", { class: "bad" }, "On no node"), heldList(resources, now))))];
 }
 
 function link({ from, to, links, roundTripMs, latenessMs, lossShare }) {
