@@ -13,12 +13,12 @@ const heard = (more: Partial<typeof HEARD>): CheckedLink["trial"] => ({
 
 test.each<[string, CheckedLink["trial"], Partial<CheckedLink>, RegExp]>([
   ["PORT", { small: NONE }, { isThere: true }, /firewall-cmd --add-port=7700\/udp/],
-  ["PORT", { small: NONE }, {}, /on node2: .*ufw allow 7700\/udp/],
+  ["PORT", { small: NONE }, {}, /on node2: .*\n- ufw allow 7700\/udp/s],
   ["PORT", { small: { ...NONE, error: "EHOSTUNREACH" } }, {}, /dport 7700 accept/],
   ["NO_HOST", { small: NONE }, { isThere: false }, /switch node2 on/],
   ["NO_DAEMON", { small: { ...NONE, error: "ECONNREFUSED" } }, {}, /systemctl start paceline/],
   ["REFUSED_HERE", { small: { ...NONE, error: "EPERM" } }, {}, /ufw allow out 7700/],
-  ["PORT_HERE", { small: { ...WELL, isBack: false } }, {}, /^here: firewall-cmd/],
+  ["PORT_HERE", { small: { ...WELL, isBack: false } }, {}, /^here: .*\n- firewall-cmd/],
   ["KEY", { small: { ...NONE, isUnreadable: true } }, {}, /copy \/etc\/paceline\/key/],
   ["NAME", heard({ node: "node3" }), {}, /nodes:/],
   ["UNKNOWN_HERE", heard({ knows: false }), {}, /paceline config apply/],

@@ -59,7 +59,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       const there = await one.paceline("node", "check", "node2");
       expect(there.code).toBe(1);
       expect(there.stdout).toMatch(/node2 is up, but UDP port 7700 of 10.77.0.2 is dropped/);
-      expect(there.stdout).toContain("on node2: firewall-cmd --add-port=7700/udp");
+      expect(there.stdout).toMatch(/on node2: .*\n +- firewall-cmd --add-port=7700\/udp/);
       // It has heard nobody yet, so there is no definition in force.
       const file = ["--config", two.configFile];
       const here = await two.paceline("node", "check", "node1", ...file);

@@ -56,7 +56,10 @@ test("a replica that does not follow and the lack of a successor are errors", ()
   report("node2", "state=disconnected");
   expect(errors()).toEqual([detached]);
   report("node3", "state=following takeover=no");
-  expect(errors()).toEqual([detached, NO_TAKEOVER]);
+  expect(errors()).toEqual([
+    detached,
+    `${NO_TAKEOVER}\n- the replica on node2 is not ready (disconnected)\n- the replica on node3 is not ready`,
+  ]);
 });
 
 test.each([
@@ -67,7 +70,9 @@ test.each([
   report("node3", "state=catching-up");
   asked(cluster, { method: "override-set", override: { ...override, author: "test" } });
   cluster.runFor(5_000);
-  expect(errors()).toEqual([NO_TAKEOVER]);
+  expect(errors()).toEqual([
+    expect.stringMatching(`^${NO_TAKEOVER}\n[^]*node3 is not ready \\(catching up\\)`),
+  ]);
 });
 
 test("an agent's message is shown with its remedy until a cleanup", () => {

@@ -4,6 +4,7 @@ import { countText } from "../../core/count-text.ts";
 import { clockText } from "../../core/time-text.ts";
 import type { WallTime } from "../../core/units.ts";
 import type { Definition } from "../../model/definition/definition.ts";
+import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { moveLimits } from "../../model/network/service-limits.ts";
 import { nextHolding } from "../../policy/rules/holding-times.ts";
 import { plain } from "../../views/format/paint.ts";
@@ -95,7 +96,7 @@ function summary(source: CheckedSource, warnings: number): string {
   const size =
     definition === undefined
       ? ""
-      : ` (cluster ${definition.cluster}, ${countText(definition.nodes.length, "node")}, ${countText(definition.policy.resources.length, "resource")})`;
+      : ` (cluster ${definition.cluster}, ${countText(definition.nodes.length, "node")}, ${countText(definition.policy.resources.flatMap(primitivesIn).length, "resource")})`;
   return `valid${warnings === 0 ? "" : `, with ${countText(warnings, "warning")}`}${size}`;
 }
 

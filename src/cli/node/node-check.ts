@@ -11,6 +11,7 @@ import { UdpTransport } from "../../io/transport/udp-transport.ts";
 import type { MessagingConfig } from "../../model/cluster/peer.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { listLines } from "../../views/format/list-lines.ts";
 import type { ClusterKey } from "../../wire/cluster-key.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, shownError } from "../common/cli-error.ts";
@@ -255,6 +256,7 @@ function show(
 function showFindings(context: CliContext, where: string, findings: readonly Finding[]): void {
   for (const { message, hint, severity } of findings) {
     const mark = severity === "info" ? context.paint("dim", "·") : context.paint("red", "✗");
-    context.out(`${mark} ${where}: ${message}\n    → ${hint}\n`);
+    context.out(`${mark} ${where}: ${message}\n`);
+    for (const line of listLines(hint, "    → ", "      ")) context.out(`${line}\n`);
   }
 }

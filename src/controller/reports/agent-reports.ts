@@ -63,7 +63,14 @@ function replicationProblems(source: Source, rows: readonly ResourceReport[]): S
   if (!needsSuccessor || rows.some((row) => canTakeOver(row) && !isBanned(source, row))) {
     return found;
   }
-  const values = { resource, primary: primary.nodes[0] ?? "" };
+  const replicas = rows
+    .filter(({ role }) => role === "Unpromoted")
+    .map((row) => ({
+      node: row.nodes[0] ?? "",
+      ...(isSteadyReplica(row) && row.replication && { state: row.replication.state }),
+      isBanned: isBanned(source, row),
+    }));
+  const values = { resource, primary: primary.nodes[0] ?? "", replicas };
   return [...found, warning("NO_TAKEOVER", values, { resource })];
 }
 

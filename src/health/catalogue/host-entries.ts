@@ -1,3 +1,4 @@
+import { oneLine } from "../../core/listed-text.ts";
 import { openPortCommands } from "../../model/text/firewall-words.ts";
 import { MULTICAST_HINT, multicastMissedWords } from "../../model/text/multicast-words.ts";
 import { entry } from "./entry.ts";
@@ -29,7 +30,7 @@ const LINKS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL:
     "no interface of this host has that address: see `ip addr`; if the host has moved, write its new address under `nodes` in cluster.yaml on every node, then: systemctl restart paceline",
   EADDRINUSE: "another program or daemon is using that port: see `ss -ulpn`",
-  EPERM: `allow that port in both directions: ${openPortCommands("PORT")}`,
+  EPERM: `for both directions, ${oneLine(openPortCommands("PORT"))}`,
   EACCES: "the daemon may not open that port: run it as root, or choose a port above 1023",
 };
 const LINK_HINT = "look at the interface and its address: `ip addr`";

@@ -52,6 +52,21 @@ function notRunningText({ names, reason, failed }: NotRunning): string {
   return withList(`${listed(names)} ${what}, so ${it} ${does} not run`, [failed.cause, ...where]);
 }
 
+/** A running replica that could not be promoted. Release 0.4 does not send these. */
+interface UnfitReplica {
+  readonly node: string;
+  /** A replication state; absent if the agent reports none, or the instance is changing its role. */
+  readonly state?: string | undefined;
+  readonly isBanned: boolean;
+}
+
+function unfitText({ node, state, isBanned }: UnfitReplica): string {
+  if (isBanned) return `the replica on ${node} is banned from promotion`;
+  const detail =
+    state === undefined || state === "following" ? "" : ` (${state.replace("-", " ")})`;
+  return `the replica on ${node} is not ready${detail}`;
+}
+
 export const RESOURCE_ENTRIES = {
   NOT_RUNNING: entry<NotRunning>({
     severity: "error",
@@ -262,11 +277,15 @@ export const RESOURCE_ENTRIES = {
       `if this persists, see the server's log on ${node}, and: paceline explain ${resource}`,
     example: { resource: "db", node: "node2", state: "disconnected" },
   }),
-  NO_TAKEOVER: entry<{ resource: string; primary: string }>({
+  NO_TAKEOVER: entry<{ resource: string; primary: string; replicas?: readonly UnfitReplica[] }>({
     severity: "error",
     impact: "at-risk",
     meaning: "No replica could be promoted.",
-    message: ({ resource, primary }) => `no node could take over ${resource} if ${primary} failed`,
+    message: ({ resource, primary, replicas }) =>
+      withList(
+        `no node could take over ${resource} if ${primary} failed`,
+        replicas?.length === 0 ? ["no replica is running"] : (replicas ?? []).map(unfitText),
+      ),
     remedy: ({ resource }) =>
       `a replica must be running, up to date and allowed to be promoted: paceline explain ${resource}`,
     example: { resource: "db", primary: "node1" },
