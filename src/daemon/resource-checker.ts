@@ -8,6 +8,8 @@ import { type AgentPaths, OWN_AGENT_DIR } from "../io/agents/agent-lookup.ts";
 import { withParamFiles } from "../io/agents/param-files.ts";
 import { findAgent } from "../io/executor/agent-catalog.ts";
 import { installedNames } from "../io/executor/agent-presence.ts";
+import { readNetwork } from "../io/host/network-watch.ts";
+import { readGateways } from "../io/host/route-files.ts";
 import { runProgram } from "../io/process/run-program.ts";
 import { STANDARD_PATH } from "../io/process/start-process.ts";
 import { ocfEnvironment } from "../lrm/ocf-environment.ts";
@@ -19,6 +21,7 @@ import { OCF } from "../model/agents/exit-code.ts";
 import type { AgentCommand, AgentOutcome } from "../model/agents/operation.ts";
 import type { ResourceCheck, ResourceSetup, SetupProblem } from "../model/agents/resource-check.ts";
 import type { AgentName } from "../model/definition/policy-definition.ts";
+import { AddressReview } from "./address-review.ts";
 import { commandProblem } from "./check-trial.ts";
 
 export interface CheckingHost {
@@ -78,6 +81,7 @@ class ResourceChecker {
   readonly #scratchDir: string;
   readonly #deadline: number;
   readonly #metaData = new Map<string, Promise<AgentMetaData | undefined>>();
+  #addresses: Promise<AddressReview | undefined> | undefined;
   #installed: readonly string[] | undefined;
 
   constructor(host: CheckingHost, scratchDir: string, deadline: number) {
@@ -99,8 +103,18 @@ class ResourceChecker {
     if (agent.class !== "ocf" && agent.class !== "exec") return NOT_RUN;
     const metaData = agent.class === "ocf" ? await this.#describe(agent) : undefined;
     const problems = metaData === undefined ? [] : parameterProblems(agent, params, metaData);
+    const ofAddresses = await this.#addressProblems(setup);
     const result = await this.#validate(setup, metaData);
-    return { ...result, problems: [...problems, ...result.problems] };
+    return { ...result, problems: [...problems, ...ofAddresses, ...result.problems] };
+  }
+
+  async #addressProblems({ addresses = [] }: ResourceSetup): Promise<SetupProblem[]> {
+    if (addresses.length === 0) return [];
+    this.#addresses ??= readNetwork(Math.max(1, this.#remainingMs())).then(
+      (state) => state && new AddressReview(state, readGateways()),
+    );
+    const review = await this.#addresses;
+    return addresses.flatMap((each) => review?.problemOf(each) ?? []);
   }
 
   #missingAgent(agent: AgentName): SetupProblem | undefined {

@@ -7,7 +7,7 @@ import type {
   PolicyDefinition,
   ResourceDefinition,
 } from "../model/definition/policy-definition.ts";
-import { listedAddresses } from "../model/definition/vip-addresses.ts";
+import { addressAndZone, listedAddresses } from "../model/definition/vip-addresses.ts";
 import { followersOfInterfaceMakers } from "./interface-makers.ts";
 import type { Resource } from "./state/entities.ts";
 import { topOf } from "./state/resource-state.ts";
@@ -97,11 +97,11 @@ function readAddress(
   const isOurs = resource.config.agent?.provider === "paceline";
   const ip = params.get("ip") ?? "";
   const words = isOurs ? listedAddresses(ip) : [ip.trim()];
-  const addresses = words.map((word) => word.split(/[/%]/)[0]!);
+  const addresses = words.map((word) => addressAndZone(word).address);
   const [address = "", ...others] = addresses;
   if (address === "") return undefined;
   // fe80::1%eth0/64 names the interface, too.
-  const zone = words[0]!.split("/")[0]!.split("%")[1];
+  const { zone } = addressAndZone(words[0]!);
   // `eth0:1` is the old alias notation; both agents treat it as a label.
   const nic = (params.get("nic") || zone)?.trim().split(":")[0];
   const announceMs = parseDuration(params.get("announce_interval") ?? "");

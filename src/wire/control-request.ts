@@ -140,6 +140,9 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
         params: "string-map",
         meta: "string-map",
         "nic?": "string",
+        "addresses?": {
+          listOf: { address: "string", "nic?": "string", isNew: "boolean", isRouted: "boolean" },
+        },
       },
     },
     "checks?": {

@@ -75,6 +75,12 @@ test.each([
   expect(found?.filter((code) => code.startsWith("CHECK"))).toEqual(codes);
 });
 
+test.skipIf(lacks("ip"))("reports a new address that the host already has", async () => {
+  const addresses = [{ address: "127.0.0.1", nic: "lo", isNew: true, isRouted: false }];
+  const [check] = await checkSetups(host(), [{ ...install("exit 0"), addresses }]);
+  expect(check?.problems.map(({ code }) => code)).toEqual(["ADDRESS_OF_HOST"]);
+});
+
 test.skipIf(lacks("ip"))("reports a missing interface", async () => {
   const [check] = await checkSetups(host(), [{ ...install("exit 0"), nic: "eht0" }]);
   expect(check?.problems.map(({ code }) => code)).toEqual(["INTERFACE_MISSING"]);

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { InterfaceTable, readIpLine } from "../../src/io/host/ip-lines.ts";
-import { readIpv4Routes, readIpv6Routes } from "../../src/io/host/route-files.ts";
+import { readGateways, readIpv4Routes, readIpv6Routes } from "../../src/io/host/route-files.ts";
 import type { NetworkState } from "../../src/model/network/network-state.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { ip, pidsIn, removeNamespace, until } from "../../src/tools/lab/lab-commands.ts";
@@ -90,6 +90,21 @@ eth0	000200C0	00000000	0001	0	0	0	00FFFFFF	0	0	0
 `;
   expect(readIpv6Routes(six)).toEqual([
     { to: "fd00:0000:0000:0000:0000:0000:0000:0000/64", interface: "eth0" },
+  ]);
+});
+
+test("the gateways in the files of /proc", () => {
+  const four = `Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT
+eth0\t00000000\tFE00000A\t0003\t0\t0\t0\t00000000\t0\t0\t0
+eth0\t0000000A\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0
+`;
+  const any = "00000000000000000000000000000000";
+  const six = `${any} 00 ${any} 00 fe800000000000000000000000000001 00000400 00000001 00000000 00000003     eth1
+${any} 00 ${any} 00 ${any} ffffffff 00000001 00000000 00200200       lo
+`;
+  expect(readGateways(four, six)).toEqual([
+    { address: "10.0.0.254", interface: "eth0" },
+    { address: "fe80:0000:0000:0000:0000:0000:0000:0001", interface: "eth1" },
   ]);
 });
 

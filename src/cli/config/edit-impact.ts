@@ -21,6 +21,7 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { plan } from "../../policy/make-plan.ts";
 import { startOrder } from "../../policy/ordering/start-order.ts";
 import { type ResourceSetups, resourceSetups } from "../../policy/resource-setups.ts";
+import { AddressImpact } from "./address-impact.ts";
 import { checksToTry, type StuckAttribute, stuckAttributes } from "./check-impact.ts";
 
 export interface CertainOutage {
@@ -70,11 +71,12 @@ export class EditImpact {
   requests(): Required<CheckResourcesRequest>[] {
     const byNode = this.setupsToCheck();
     const checks = checksToTry(this.#old, this.#next);
+    const addresses = new AddressImpact(this.#before, this.#after, this.#policy);
     return this.#members()
       .map((node) => ({
         method: "check-resources" as const,
         node,
-        setups: byNode.get(node) ?? [],
+        setups: (byNode.get(node) ?? []).map((setup) => addresses.withAddresses(setup, node)),
         checks,
       }))
       .filter(({ setups }) => setups.length + checks.length > 0);

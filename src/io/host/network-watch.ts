@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import type { Millis } from "../../core/units.ts";
 import type { NetworkState } from "../../model/network/network-state.ts";
 import { helperWatch } from "../process/helper-watch.ts";
 import { byLine } from "../process/process-output.ts";
@@ -115,13 +116,7 @@ export class NetworkWatch {
   #readAll(): void {
     if (this.#held !== undefined || this.#closed) return;
     this.#held = [];
-    const options = {
-      cwd: "/",
-      env: { PATH: STANDARD_PATH },
-      fastPath: true,
-      encoding: "latin1",
-    } as const;
-    void runTool(["/bin/sh", "-c", READ_ALL], options).then(({ ok, stdout, errors }) => {
+    void listAll().then(({ ok, stdout, errors }) => {
       const held = this.#held ?? [];
       this.#held = undefined;
       if (this.#closed) return;
@@ -166,6 +161,25 @@ export class NetworkWatch {
     timer.unref();
     this.#timers.set(name, timer);
   }
+}
+
+/** Reads the state once, with lo and dummy interfaces always marked as local. Undefined if ip(8) fails. */
+export async function readNetwork(timeoutMs: Millis): Promise<NetworkState | undefined> {
+  const { ok, stdout } = await listAll({ timeoutMs });
+  if (!ok) return undefined;
+  const table = new InterfaceTable();
+  table.replace(ipLines(stdout.split("\n")));
+  return { interfaces: table.interfaces(false), routes: readRoutes() };
+}
+
+function listAll(limit: { readonly timeoutMs?: Millis } = {}): ReturnType<typeof runTool> {
+  const options = {
+    cwd: "/",
+    env: { PATH: STANDARD_PATH },
+    fastPath: true,
+    encoding: "latin1",
+  } as const;
+  return runTool(["/bin/sh", "-c", READ_ALL], { ...options, ...limit });
 }
 
 function ipLines(lines: readonly string[]): IpLine[] {

@@ -19,6 +19,27 @@ export function readRoutes(): RouteState[] {
   ];
 }
 
+/** The next hop of a route. */
+export interface Gateway {
+  readonly address: string;
+  readonly interface: string;
+}
+
+export function readGateways(
+  ipv4 = head("/proc/net/route"),
+  ipv6 = head("/proc/net/ipv6_route"),
+): Gateway[] {
+  const rows = (text: string) => text.split("\n").map((line) => line.trim().split(/\s+/));
+  const hasGateway = (flags = "") => (Number(`0x${flags}`) & GATEWAY) !== 0;
+  const four = rows(ipv4).flatMap(([name = "", , hop = "", flags]) =>
+    hasGateway(flags) ? { address: bytesOf(hop).reverse().join("."), interface: name } : [],
+  );
+  const six = rows(ipv6).flatMap(([, , , , hop = "", , , , flags, name = ""]) =>
+    hasGateway(flags) ? { address: hop.match(/.{4}/g)!.join(":"), interface: name } : [],
+  );
+  return [...four, ...six];
+}
+
 /** Destination, gateway and mask are numbers in the byte order of this machine. */
 export function readIpv4Routes(text: string): RouteState[] {
   return text.split("\n").flatMap((line) => {

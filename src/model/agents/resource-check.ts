@@ -10,6 +10,18 @@ export interface ResourceSetup {
   readonly meta: Readonly<Record<string, string>>;
   /** The network interface that it needs. */
   readonly nic?: string;
+  /** The virtual addresses that the edit adds, or puts on another interface. Release 0.4 ignores these. */
+  readonly addresses?: readonly AddressSetup[];
+}
+
+export interface AddressSetup {
+  /** Without its prefix length and zone. */
+  readonly address: string;
+  readonly nic?: string;
+  /** No resource has it under the definition in force, so the cluster has not put it on any host. */
+  readonly isNew: boolean;
+  /** A provider or a load balancer delivers its traffic, or the resource brings its own routes. */
+  readonly isRouted: boolean;
 }
 
 /** A health check to run once. */
@@ -58,6 +70,9 @@ export interface SetupProblem {
     | "AGENT_MISSING"
     | "UNIT_MISSING"
     | "INTERFACE_MISSING"
+    | "ADDRESS_OF_HOST"
+    | "ADDRESS_OF_GATEWAY"
+    | "ADDRESS_OUTSIDE_SUBNETS"
     | "FILE_MISSING"
     | "UNKNOWN_PARAM"
     | "MISSING_PARAM"

@@ -11,6 +11,12 @@ export function listedAddresses(text: string): string[] {
   return text.split(/[\s,]+/).filter((word) => word !== "");
 }
 
+/** The parts of `fe80::1%eth0/64` that precede the prefix length. */
+export function addressAndZone(word: string): { address: string; zone: string | undefined } {
+  const [address = "", zone] = word.split("/")[0]!.split("%");
+  return { address, zone };
+}
+
 /** fe80::/10 and 169.254.0.0/16, which are unique only within a link (RFC 4291, 2.5.6; RFC 3927). */
 export function isLinkLocal(address: string): boolean {
   return /^(fe[89ab][0-9a-f]:|169\.254\.)/i.test(address);
