@@ -23,10 +23,18 @@ test("a check that fails: what it says itself, and what would follow", async () 
   const { exit, out } = await run("check test app");
   expect(exit).toBe(1);
   expect(out).toMatch(
-    /^app: FAILS on node1\nit took .+\nif this result persists:\n *move +vip +node1 → node2\n$/,
+    /^app: FAILS on node1: exit code 3\nit took .+\nif this result persists:\n *move +vip +node1 → node2\n$/,
   );
   const asked = daemon.requests.flatMap((each) => (each.method === "what-if" ? each : []));
   expect(asked[0]?.attribute).toEqual({ node: "node1", name: "app", value: "0" });
+});
+
+test("a check that is slower than its interval: the reason, and the setting to change", async () => {
+  define("{ command: sleep 30, interval: 200ms }");
+  const { exit, out } = await run("check test app");
+  expect(exit).toBe(1);
+  expect(out).toContain("app: FAILS on node1: it had not ended after its timeout of 200 ms\n");
+  expect(out).toContain("set `timeout` under checks.app, and an `interval`");
 });
 
 test("a check that passes: also what would follow if it failed", async () => {

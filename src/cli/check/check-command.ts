@@ -14,6 +14,9 @@ import { type CliContext, printJson, withClient } from "../common/cli-context.ts
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 
+/** Timers may fire a little early. */
+const TIMER_SLACK_MS: Millis = 5;
+
 interface Trial {
   readonly check: string;
   readonly node: string;
@@ -24,6 +27,9 @@ interface Trial {
     readonly reason?: string;
   }[];
   readonly tookMs: Millis;
+  readonly timeoutMs: Millis;
+  /** It failed, wholly or for some targets, at its timeout. */
+  readonly isTimedOut: boolean;
   /** The changes that this result would cause if it persisted. */
   readonly changes: readonly SummaryRow[];
   /** The changes if every target failed. */
@@ -53,16 +59,18 @@ export async function testCheck(context: CliContext, name: string): Promise<Exit
       const { changes, later = [] } = await client.request({ method: "what-if", attribute });
       return { changes, later };
     };
+    const silence = check.kind === "tcp" ? "it accepts no connection" : "no answer";
     const targets = targetsOf(check).map((target) => ({
       ...(target === "" ? {} : { target: maskByForm(target) }),
-      ...(complaint && { reason: complaint }),
-      ...(reasons?.[target] && { reason: reasons[target] }),
+      ...(!passed.includes(target) && { reason: reasons?.[target] ?? complaint ?? silence }),
       passed: passed.includes(target),
     }));
+    const { timeoutMs } = check;
+    const isTimedOut = passed.length < targets.length && tookMs >= timeoutMs - TIMER_SLACK_MS;
     const now = await changesAt(passed.length);
     const failed = await changesAt(0);
     return {
-      ...{ check: name, node, passed: passed.length > 0, targets, tookMs },
+      ...{ check: name, node, passed: passed.length > 0, targets, tookMs, timeoutMs, isTimedOut },
       ...now,
       ...{ changesIfFailed: failed.changes, laterIfFailed: failed.later },
     };
@@ -91,9 +99,14 @@ function trialView(context: CliContext, trial: Trial): string[] {
   return [
     ...results,
     `it took ${spanText(tookMs)}`,
+    ...(trial.isTimedOut ? [timeoutHint(trial)] : []),
     ...consequence(context, "if this result persists", trial),
     ...(passed ? consequence(context, "if it failed here", ifFailed) : []),
   ];
+}
+
+function timeoutHint({ check, timeoutMs }: Trial): string {
+  return `its timeout is ${spanText(timeoutMs)}; if that is too short, set \`timeout\` under checks.${plain(check)}, and an \`interval\` that is at least as long`;
 }
 
 function consequence(

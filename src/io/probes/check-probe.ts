@@ -2,8 +2,10 @@ import { connect } from "node:net";
 import type { ProbeResult } from "../../lrm/health-checks.ts";
 import { isCapacityCheck } from "../../model/definition/capacity-check.ts";
 import type { CheckSettings } from "../../model/definition/definition.ts";
+import type { ProcessResult } from "../process/process-run.ts";
 import { runProgram } from "../process/run-program.ts";
 import { capacityComplaint } from "./capacity-probe.ts";
+import { endingOf } from "./command-probe.ts";
 import { failureOf } from "./probe-failure.ts";
 
 /**
@@ -14,7 +16,7 @@ export async function probe(check: CheckSettings, isShown = false): Promise<stri
   return [...(await probeWithReasons(check, isShown)).passed];
 }
 
-/** Like `probe`, and also returns the reason for each HTTP target that failed. */
+/** Like `probe`, and also returns why a command, a measurement or an HTTP target failed. */
 export async function probeWithReasons(
   check: CheckSettings,
   isShown = false,
@@ -26,9 +28,10 @@ export async function probeWithReasons(
     return complaint === undefined ? { passed: [""] } : { passed: [], complaint };
   }
   if (check.kind === "command") {
-    return {
-      passed: (await succeeds("sh", ["-c", check.command], timeoutMs, isShown, env)) ? [""] : [],
-    };
+    const result = await run("sh", ["-c", check.command], timeoutMs, isShown, env);
+    return result.code === 0
+      ? { passed: [""] }
+      : { passed: [], complaint: endingOf(result, timeoutMs) };
   }
   const reasons: Record<string, string> = {};
   const passes = async (target: string): Promise<boolean> => {
@@ -46,26 +49,25 @@ export async function probeWithReasons(
 /** Whether the target answers one echo request in time. */
 export async function answersPing(target: string, timeout: number): Promise<boolean> {
   const seconds = String(Math.max(1, Math.ceil(timeout / 1000)));
-  return await succeeds("ping", ["-n", "-q", "-c", "1", "-W", seconds, target], timeout);
+  return (await run("ping", ["-n", "-q", "-c", "1", "-W", seconds, target], timeout)).code === 0;
 }
 
-/** Whether the command exits with 0 in time. At the timeout, its process group is killed. */
-export async function succeeds(
+/** At the timeout, the command's process group is killed. */
+async function run(
   command: string,
   args: readonly string[],
   timeout: number,
   isShown = false,
   env: Readonly<Record<string, string>> = {},
-): Promise<boolean> {
+): Promise<ProcessResult> {
   const output = isShown ? 2 : "ignore";
-  const { code } = await runProgram([command, ...args], {
+  return await runProgram([command, ...args], {
     env: { ...process.env, ...env },
     detached: true,
     stdout: output,
     stderr: output,
     timeoutMs: timeout,
   });
-  return code === 0;
 }
 
 /** Whether ADDRESS:PORT or [ADDRESS]:PORT accepts a TCP connection in time. */

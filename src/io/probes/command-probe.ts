@@ -2,6 +2,7 @@ import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
 import { maskSecrets } from "../../model/definition/secret-mask.ts";
 import { OutputTail } from "../process/process-output.ts";
+import type { ProcessResult } from "../process/process-run.ts";
 import { runProgram } from "../process/run-program.ts";
 
 /** The number of bytes kept from the end of the output. */
@@ -34,7 +35,7 @@ export async function runCheckCommand(
   timeoutMs: Millis,
 ): Promise<CommandResult> {
   const output = new OutputTail(OUTPUT_MAX);
-  const { code, signal, killedFor, startError } = await runProgram(["sh", "-c", command], {
+  const result = await runProgram(["sh", "-c", command], {
     env: { ...process.env, ...env },
     detached: true,
     fastPath: true,
@@ -44,11 +45,20 @@ export async function runCheckCommand(
     drainMs: DRAIN_MS,
     keepsPipesOpen: true,
   });
+  const { code } = result;
   if (code === 0) return { code };
   const lastLine = output.text().trim().split("\n").at(-1)?.trim() ?? "";
   const shown = maskSecrets(lastLine, { command }).slice(0, LINE_MAX);
-  const ending =
-    startError?.message ?? (code === null ? `killed by ${signal}` : `exit code ${code}`);
-  const how = killedFor === "timeout" ? `it had not ended after ${spanText(timeoutMs)}` : ending;
+  const how = endingOf(result, timeoutMs);
   return { code, complaint: shown === "" ? how : `${how}: ${shown}` };
+}
+
+/** Describes how a failed command ended. */
+export function endingOf(
+  { code, signal, killedFor, startError }: ProcessResult,
+  timeoutMs: Millis,
+): string {
+  if (killedFor === "timeout")
+    return `it had not ended after its timeout of ${spanText(timeoutMs)}`;
+  return startError?.message ?? (code === null ? `killed by ${signal}` : `exit code ${code}`);
 }
