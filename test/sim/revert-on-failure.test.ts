@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ControlReply } from "../../src/model/reports/control.ts";
 import { isServing } from "../../src/model/reports/serving-instances.ts";
+import type { SimulatedCluster } from "./simulated-cluster.ts";
 import {
   asked,
   dcOf,
@@ -221,4 +222,59 @@ test("watches a change while a node has never been heard", () => {
   expect(
     asked(cluster, { method: "config-apply", text, author: "ann", revertOnFailure: true }),
   ).toMatchObject({ ok: true, result: { watch: expect.anything() } });
+});
+
+describe("an address that waits for the election of a primary", () => {
+  const WITH_DB = `${GOOD.replace(
+    "resources:\n",
+    `resources:
+  db: { agent: stateful }
+  dbs: { clone: db, meta: { promotable: true } }
+  db-ip: { agent: dummy, params: { state: /db } }
+`,
+  )}constraints: { colocation: [{ resource: db-ip, with: "dbs:Promoted", score: INFINITY }] }\n`;
+
+  /** The simulated agent sets no promotion score. */
+  function elect(cluster: SimulatedCluster, node: string): void {
+    const score = { action: "set", scope: "transient", name: "master-db", value: "5" } as const;
+    expect(asked(cluster, { method: "attribute", node, ...score })).toMatchObject({ ok: true });
+  }
+
+  function editedAfter(before: (cluster: SimulatedCluster) => void) {
+    const { cluster, cib, apply } = running();
+    apply(WITH_DB, false);
+    before(cluster);
+    for (const { world } of cluster.hosts)
+      world.faults = (_host, resource, action) =>
+        cib()?.definition?.version === 3 && `${action} ${resource}` === "start db-ip"
+          ? { kind: "fail", rc: 1 }
+          : undefined;
+    return { cluster, cib, reply: apply(WITH_DB.replace("state: /db", "state: /typo")) };
+  }
+
+  test.each<[string, (cluster: SimulatedCluster) => void]>([
+    ["while the clone starts", () => undefined],
+    ["after the clone has started", (cluster) => cluster.runFor(5_000)],
+    [
+      "after the loss of the primary",
+      (cluster) => {
+        elect(cluster, "node2");
+        cluster.runFor(60_000);
+        cluster.host("node2").powerOff();
+        cluster.runFor(12_000);
+      },
+    ],
+  ])("is watched %s", (_, before) => {
+    const { cluster, cib } = editedAfter(before);
+    cluster.runFor(3_000);
+    elect(cluster, "node1");
+    expect(cluster.runUntil(() => cib()?.definition?.version === 4, 60_000)).toBe(true);
+    expect(cib()?.definition?.comment).toMatch(/start of db-ip failed/);
+  });
+
+  test("is not watched if the clone has long been without a primary", () => {
+    const { reply } = editedAfter((cluster) => cluster.runFor(60_000));
+    const resources = [{ id: "db", wasPromoted: false }];
+    expect(reply).toMatchObject({ result: { watch: { resources } } });
+  });
 });

@@ -1,6 +1,9 @@
+import type { ClusterStatus } from "../../model/cluster/cluster-status.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { ApplyReport } from "../../model/reports/control.ts";
+import type { Plan } from "../../model/reports/plan.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
+import { afterElections, electing } from "../revert/elections.ts";
 import { newWatch } from "../revert/new-watch.ts";
 import { refuseWatch } from "../revert/revert-refusals.ts";
 import type { PlannedChanges } from "./handler-ports.ts";
@@ -34,7 +37,15 @@ export function withWatch(
       );
       return;
     }
-    const unedited = { status: ports.report(plan), plan };
-    then({ ...report, watch: newWatch(old, next, unedited, report.changes) });
+    const status = ports.report(plan);
+    // An election decides what should serve, but does not make it affected by the edit.
+    const finish = (expected: Plan = plan): void => {
+      const unedited = { status, plan: { ...expected, summary: plan.summary } };
+      then({ ...report, watch: newWatch(old, next, unedited, report.changes) });
+    };
+    const primitives = electing({ status, plan });
+    const otherwise = (now: ClusterStatus) => afterElections(now, primitives);
+    if (primitives.length === 0) finish();
+    else requests.whatIf({ explain: true, ...resumed, otherwise }, respond, finish);
   });
 }
