@@ -58,7 +58,8 @@ export const DEFINITION_ENTRIES = {
     meaning: "Nodes have not acknowledged the grace period.",
     message: ({ nodes }) =>
       `the grace period is not in force until ${nodes.join(", ")} ${nodes.length === 1 ? "has" : "have"} acknowledged it: a short interruption may stop resources or fence a node`,
-    remedy: () => "start paceline on every node, or remove nodes that are gone from the definition",
+    remedy: ({ nodes }) =>
+      `start paceline on ${nodes.join(", ")}; to remove a node that is gone: paceline node remove ${nodes[0]}`,
     example: { nodes: ["node2"] },
   }),
 };
