@@ -53,7 +53,7 @@ properties:
   fencing-timeout: 1min
   fencing-loop-limit: 5               # maximum automatic fencings of one node per window; 0: no limit
   fencing-loop-window: 15min
-  # fencing-watchdog-timeout: 10s     # time after the grace period by which a lost node has reset itself
+  # fencing-watchdog-timeout: 12s     # time after the grace period by which a lost node has reset itself
   startup-fencing: true
   untrusted-node-policy: move         # warn, fence: for a node with an unwritable disk or a wrong clock
   clock-offset-limit: 5min            # from the majority of the clocks; 0: no limit

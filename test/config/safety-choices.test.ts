@@ -154,7 +154,7 @@ describe("what a split does", () => {
     [
       "fencing by watchdog alone",
       3,
-      "properties: { fencing-enabled: true, fencing-watchdog-timeout: 10s }",
+      "properties: { fencing-enabled: true, fencing-watchdog-timeout: 12s }",
       DATA,
       [],
       "stop",

@@ -13,11 +13,23 @@ const codes = (loaded: ReturnType<typeof load>) =>
   loaded.diagnostics.map(({ code, severity }) => `${severity} ${code}`);
 
 describe("fencing-watchdog-timeout", () => {
-  test.each(["10s", "10", "2000ms"])("%s alone is fencing", (wait) => {
+  test.each(["12s", "12", "12000ms"])("%s alone is fencing", (wait) => {
     const loaded = load(THREE, wait);
     expect(codes(loaded)).toEqual([]);
     expect(loaded.definition?.choices.fencingEnabled).toBe(true);
     expect(loaded.definition?.policy.hasFencingDevices).toBe(true);
+  });
+
+  test.each([
+    ["2000ms", "1 s"],
+    ["10s", "5 s"],
+    ["11999ms", "5 s"],
+  ])("%s is fencing too, but leaves a restart of the daemon only %s", (wait, left) => {
+    const loaded = load(THREE, wait);
+    expect(codes(loaded)).toEqual(["warning WATCHDOG_SHORT"]);
+    expect(loaded.diagnostics[0]?.message).toContain(`more than ${left}`);
+    expect(loaded.diagnostics[0]?.hint).toContain("at least 12s");
+    expect(loaded.definition?.choices.fencingEnabled).toBe(true);
   });
 
   test("0 is none", () => {
@@ -36,7 +48,7 @@ describe("fencing-watchdog-timeout", () => {
 
   test("a node that has no quorum cannot carry on and be reset for it", () => {
     const text = (policy: string) =>
-      `cluster: x\n${THREE}\nproperties: { fencing-watchdog-timeout: 10s, no-quorum-policy: ${policy} }\nresources: { d: { agent: dummy } }\n`;
+      `cluster: x\n${THREE}\nproperties: { fencing-watchdog-timeout: 12s, no-quorum-policy: ${policy} }\nresources: { d: { agent: dummy } }\n`;
     expect(codes(loadDefinition(text("ignore")))).toEqual(["error WATCHDOG_IGNORES_QUORUM"]);
     expect(codes(loadDefinition(text("freeze")))).toEqual([]);
   });

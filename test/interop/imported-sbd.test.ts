@@ -78,7 +78,7 @@ Stonith Devices:
   expect(definition.quorum).toEqual({ disk: "/dev/a" });
   expect(definition.properties).toMatchObject({
     "fencing-enabled": true,
-    "fencing-watchdog-timeout": "10s",
+    "fencing-watchdog-timeout": "12s",
     "no-quorum-policy": "stop",
   });
   expect(definition.fencing).toBeUndefined();
@@ -103,7 +103,7 @@ property stonith-watchdog-timeout=30s\n`;
 test("SBD without a disk becomes a watchdog", async () => {
   const main = `${CRM}node 3: node3\nprimitive watchdog stonith:fence_watchdog\nproperty stonith-watchdog-timeout=-1\n`;
   const { definition } = await convert(importCrmCommand, { main }, THREE);
-  expect(definition.properties["fencing-watchdog-timeout"]).toBe("10s");
+  expect(definition.properties["fencing-watchdog-timeout"]).toBe("12s");
   expect([definition.quorum, definition.fencing]).toEqual([undefined, undefined]);
 });
 

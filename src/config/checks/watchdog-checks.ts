@@ -1,11 +1,19 @@
+import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
-import { leastWatchdogWait } from "../../model/cluster/watchdog-times.ts";
+import {
+  leastWatchdogWait,
+  RESTART_LIMIT_MS,
+  watchdogTimes,
+} from "../../model/cluster/watchdog-times.ts";
 import { propertyOf } from "../../model/definition/property-values.ts";
 import type { AttributeSet } from "../../model/definition/rule.ts";
 import type { SafetyFacts, SafetyFinding } from "./safety-facts.ts";
 
 const NAME = "fencing-watchdog-timeout";
+
+/** A watchdog fires after half of the timeout. */
+const RESTART_SAFE = `${(2 * RESTART_LIMIT_MS) / 1_000}s`;
 
 /**
  * Returns `fencing-watchdog-timeout`, or 0 if it is unset. A bare number means seconds, as in
@@ -27,7 +35,12 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
     { severity, code, span, message: `${NAME}: ${message}`, hint },
   ];
   if (!(wait > 0)) {
-    return found("error", "WATCHDOG_TIMEOUT", "is not a time", `write one, such as ${NAME}: 10s`);
+    return found(
+      "error",
+      "WATCHDOG_TIMEOUT",
+      "is not a time",
+      `write one, such as ${NAME}: ${RESTART_SAFE}`,
+    );
   }
   if (!fencingEnabled) {
     const hint = "remove it, or remove fencing-enabled: false";
@@ -50,7 +63,11 @@ export function watchdogFindings(facts: SafetyFacts, fencingEnabled: boolean): S
     const hint = "no-quorum-policy: stop, demote, freeze or suicide";
     return found("error", "WATCHDOG_IGNORES_QUORUM", message, hint);
   }
-  return [];
+  const { fireMs } = watchdogTimes(wait, facts.advertIntervalMs)!;
+  if (fireMs >= RESTART_LIMIT_MS) return [];
+  const message = `a hardware watchdog resets a node that runs resources if a restart of its daemon takes more than ${spanText(fireMs)}`;
+  const hint = `set at least ${RESTART_SAFE}, which allows the usual ${spanText(RESTART_LIMIT_MS)}`;
+  return found("warning", "WATCHDOG_SHORT", message, hint);
 }
 
 function hasTwoVotersOnly(facts: SafetyFacts): boolean {

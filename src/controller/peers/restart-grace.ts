@@ -2,6 +2,7 @@ import { type Note, note } from "../../core/note.ts";
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { LostNode, View } from "../../membership/view.ts";
+import { RESTART_LIMIT_MS } from "../../model/cluster/watchdog-times.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
@@ -26,7 +27,7 @@ import type { LeaveSequence } from "../leadership/leave-sequence.ts";
 const AWAITED_MS: Millis = 10_000;
 
 /** Leaves the guardian time to stop the resources, addresses first, before peers would start them. */
-export const GUARDED_MS: Millis = 6_000;
+export const GUARDED_MS: Millis = RESTART_LIMIT_MS;
 
 /** The longest time that a node may ask the others to wait. */
 const AWAITED_MAX_MS: Millis = 60_000;

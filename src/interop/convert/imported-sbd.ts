@@ -20,7 +20,7 @@ export interface ImportedSbd {
 const SBD_AGENTS = ["fence_sbd", "external/sbd", "fence_watchdog"];
 
 /** The default msgwait of sbd, twice its watchdog timeout. */
-const DEFAULT_WAIT = "10s";
+const DEFAULT_WAIT = "12s";
 
 const WATCHDOG = [
   "- SBD is replaced by paceline's watchdog fencing, because the sbd daemon stops with corosync; disable sbd on all nodes",

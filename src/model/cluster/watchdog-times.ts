@@ -17,6 +17,9 @@ export interface WatchdogTimes {
 /** Crystals differ by about 0.01%. Even a stepped or throttled clock stays well within this factor. */
 const CLOCK_RATES = 1.05;
 
+/** How long a daemon may take to restart before its resources are stopped. */
+export const RESTART_LIMIT_MS: Millis = 6_000;
+
 /** Watchdog hardware counts in seconds. */
 const LEAST_MS: Millis = 2_000;
 
