@@ -57,6 +57,7 @@ function makeContext(host: CliProcess, globals: GlobalOptions): CliContext {
     err: host.err,
     ask: host.ask,
     connect: async () => {
+      if (host.connect !== undefined) return await host.connect();
       const { connectControl } = await import("../io/control/control-client.ts");
       return await connectControl({ runDir });
     },

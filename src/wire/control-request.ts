@@ -47,6 +47,7 @@ const OVERRIDE: Shape = {
   author: "string",
   "reason?": "string",
   "expires?": "integer",
+  "purpose?": "string",
 };
 
 const SHAPES: Readonly<Record<ControlMethod, Shape>> = {

@@ -5,6 +5,7 @@ import { afterEach, beforeEach } from "vitest";
 import { runCli } from "../../src/cli/run-cli.ts";
 import { type ControlServer, startControlServer } from "../../src/io/control/control-server.ts";
 import type { ControlReply, ControlRequest } from "../../src/model/reports/control.ts";
+import type { SummaryRow } from "../../src/model/reports/plan.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { NOW, report } from "./report-fixture.ts";
 
@@ -30,6 +31,8 @@ class FakeDaemon {
   statusLater: StatusReport | undefined;
   /** Answers to other methods; by default an empty success. */
   answers: Partial<Record<ControlRequest["method"], ControlReply | Promise<ControlReply>>> = {};
+  /** The changes that `what-if` predicts. */
+  plan: readonly SummaryRow[] = [];
   runDir = "";
   #server: ControlServer | undefined;
 
@@ -38,6 +41,7 @@ class FakeDaemon {
     this.status = report();
     this.statusLater = undefined;
     this.answers = {};
+    this.plan = [];
     this.runDir = mkdtempSync(join(tmpdir(), "paceline-cli-"));
     this.#server = await startControlServer({
       runDir: this.runDir,
@@ -54,7 +58,8 @@ class FakeDaemon {
   get changes(): ControlRequest[] {
     return this.requests.filter(
       (each) =>
-        !["status", "wait", "timeline", "fence-history"].includes(each.method) && !isBarrier(each),
+        !["status", "wait", "timeline", "fence-history"].includes(each.method) &&
+        !isPreparation(each),
     );
   }
 
@@ -72,6 +77,12 @@ class FakeDaemon {
     if (request.method === "override-set") {
       return { ok: true, result: { override: { ...request.override, at: NOW }, changes: [] } };
     }
+    if (request.method === "what-if") {
+      return {
+        ok: true,
+        result: { changes: this.plan, quorate: true, phases: [], unmeasured: [] },
+      };
+    }
     if (request.method === "override-remove") {
       return { ok: true, result: { removed: request.ids } };
     }
@@ -81,7 +92,9 @@ class FakeDaemon {
   }
 }
 
-function isBarrier(request: ControlRequest): boolean {
+/** The empty commit and the plan that precede a change of overrides. */
+function isPreparation(request: ControlRequest): boolean {
+  if (request.method === "what-if") return request.remove !== undefined;
   return request.method === "override-remove" && request.ids.length === 0;
 }
 

@@ -26,7 +26,7 @@ describe("fence", () => {
     expect(exit).toBe(1);
     expect(questions[0]).toContain("Active there: web-ip, web-server, cache:1");
     expect(questions[0]).not.toContain("votes");
-    expect(daemon.changes).toEqual([]);
+    expect(daemon.changes).toEqual([{ method: "what-if", lost: "node2" }]);
   });
 
   test("says so where the rest would be without quorum", async () => {
@@ -110,7 +110,7 @@ describe("fence", () => {
     daemon.answers.fence = { ok: true, result };
     const { questions, out } = await run("fence confirm node2", { typed: ["y"] });
     expect(questions[0]).toContain("Is node2 really off? If it still runs, its resources will run");
-    expect(out).toMatch(/^node2 counts as off now: \S+ confirmed it, and its resources start/);
+    expect(out).toMatch(/^node2 counts as off now: \S+ confirmed it, so its resources may start/);
   });
 
   test.each([

@@ -1,10 +1,20 @@
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { fakeDaemon } from "./fake-daemon.ts";
 import { NOW, node, report, resource, STOPPED } from "./report-fixture.ts";
 
 const { daemon, run } = fakeDaemon();
 
+/** Makes the fake DC predict that these instances move. */
+function planMoves(from: string, to: string, ...ids: string[]): void {
+  daemon.plan = ids.map((resource) => ({ action: "move", resource, from, to }));
+}
+
 describe("node", () => {
+  beforeEach(() => {
+    const text = "cluster: c\nnodes: { node1: 10.0.0.1, node2: 10.0.0.2 }\n";
+    daemon.answers["config-show"] = { ok: true, result: { text } };
+  });
+
   test("standby sets an override with author, reason and expiry, and says how to undo it", async () => {
     const { exit, out } = await run([
       ..."node standby node2 --expires 2h --reason".split(" "),
@@ -61,7 +71,9 @@ describe("node", () => {
     const { exit, out } = await run("node drain node2");
     expect(exit).toBe(0);
     expect(out).toContain("nothing runs on node2");
-    expect(daemon.changes).toMatchObject([{ override: { id: "standby:node2", reason: "drain" } }]);
+    expect(daemon.changes.at(-1)).toMatchObject({
+      override: { id: "standby:node2", reason: "drain" },
+    });
   });
 
   test.each([
@@ -100,7 +112,9 @@ describe("node", () => {
       at: NOW,
     } as const;
     daemon.status = report({ overrides: [standby] });
-    expect((await run("node online node2")).out).toBe("undone: node2 is in standby\n");
+    expect((await run("node online node2")).out).toBe(
+      "node2 is no longer in standby\nnode2 is online\n",
+    );
     expect(daemon.changes).toEqual([{ method: "override-remove", ids: ["standby:node2"] }]);
     daemon.status = report();
     expect(await run("node online node2")).toMatchObject({
@@ -143,6 +157,7 @@ describe("node", () => {
 
 describe("resource", () => {
   test("migrate to a node", async () => {
+    planMoves("node1", "node2", "db");
     daemon.statusLater = report({ resources: [resource("db", { nodes: ["node2"] })] });
     const { exit, out } = await run("resource migrate db node2 --wait");
     expect(exit).toBe(0);
@@ -154,6 +169,7 @@ describe("resource", () => {
   });
 
   test("migrate that settled elsewhere is a failure that points to explain", async () => {
+    planMoves("node1", "node2", "db");
     const { exit, err } = await run("resource migrate db node2 --wait");
     expect(exit).toBe(1);
     expect(err).toContain("db is on node1, not on node2");
@@ -161,6 +177,7 @@ describe("resource", () => {
   });
 
   test("migrate without a node bans it from where it is, as Pacemaker's move does", async () => {
+    planMoves("node2", "node1", "web-ip", "web-server");
     const { out } = await run("resource migrate web");
     expect(daemon.changes).toMatchObject([
       { override: { id: "ban:web:node2", kind: "ban", node: "node2" } },
@@ -169,6 +186,10 @@ describe("resource", () => {
   });
 
   test("migrate of a promoted instance", async () => {
+    daemon.plan = [
+      { action: "demote", resource: "cache:0", from: "node1", toRole: "Unpromoted" },
+      { action: "promote", resource: "cache:1", from: "node2", toRole: "Promoted" },
+    ];
     await run("resource migrate cache-set node2 --role promoted");
     expect(daemon.changes).toMatchObject([
       { override: { id: "migrate:cache-set", role: "Promoted", node: "node2" } },
@@ -183,6 +204,7 @@ describe("resource", () => {
   });
 
   test("a new wish replaces the one that contradicts it", async () => {
+    planMoves("node1", "node2", "db");
     const ban = {
       id: "ban:db:node2",
       kind: "ban",
@@ -300,12 +322,26 @@ describe("resource", () => {
     );
   });
 
-  test("migrate of what stays where it is says why", async () => {
-    const { exit, out } = await run("resource migrate db node2");
-    expect(exit).toBe(0);
-    expect(out).toContain(
-      "nothing changes now: db is on node1, not on node2 (paceline explain db node2)",
+  test("migrate of what would stay where it is is refused", async () => {
+    const { exit, err } = await run("resource migrate db node2");
+    expect([exit, daemon.changes]).toEqual([1, []]);
+    expect(err).toContain("db cannot move to node2");
+    expect(err).toContain("paceline explain db node2");
+  });
+
+  test("migrate does not promote a replica that is still copying", async () => {
+    const replication = { state: "copying", canTakeOver: false } as const;
+    const resources = report().resources.map((row) =>
+      row.id === "cache:1" ? { ...row, replication } : row,
     );
+    daemon.status = report({ resources });
+    daemon.plan = [
+      { action: "demote", resource: "cache:0", from: "node1", toRole: "Unpromoted" },
+      { action: "promote", resource: "cache:1", from: "node2", toRole: "Promoted" },
+    ];
+    const { exit, err } = await run("resource migrate cache-set node2 --role promoted");
+    expect([exit, daemon.changes]).toEqual([1, []]);
+    expect(err).toMatch(/node2: its instance cannot be promoted \(.*cop/);
   });
 
   test("cleanup says what was forgotten", async () => {

@@ -101,7 +101,7 @@ test("enable takes back what was set, and says so where nothing is", async () =>
     author: "ann",
   } as const;
   daemon.status = report({ services: SERVICES, overrides: [{ ...override, at: NOW }] });
-  expect((await run("server enable web1")).out).toBe("undone: server web1 of http is drained\n");
+  expect((await run("server enable web1")).out).toBe("server web1 of http is no longer drained\n");
   expect(daemon.changes).toEqual([{ method: "override-remove", ids: ["server:http/web1"] }]);
   expect(await run("server enable web2")).toMatchObject({
     exit: 0,

@@ -65,7 +65,7 @@ test("garbage collections do not discard the bytecode of functions that have not
     for (let i = 0; i < 30; i++) globalThis.garbage = new Array(3e5);
     console.log(before, size());`;
   const args = [...nodeFlagsOf(main), "--input-type=module", "-e", script];
-  const [before, after] = `${execFileSync(process.execPath, args)}`.split(" ").map(Number);
+  const [before = 0, after] = `${execFileSync(process.execPath, args)}`.split(" ").map(Number);
   expect(before).toBeGreaterThan(2_000_000);
   expect(after).toBeGreaterThan(0.9 * before);
 });

@@ -165,12 +165,12 @@ function expectWhole(text: string): void {
   expect(standby?.body).toContain(`${next} is in standby`);
   expect(standby?.body).toMatch(/settled after .* nothing runs on node\d/);
   expect(standby?.body).toMatch(new RegExp(`now (?!${next})node\\d answers`));
-  expect(standby?.body).toContain(`undone: ${next} is in standby`);
+  expect(standby?.body).toContain(`${next} is online`);
 
   const target = /to (node\d) by hand/.exec(migrate?.title ?? "")?.[1] ?? "nobody";
   expect(migrate?.body).toContain(`web is asked to run on ${target} until`);
   expect(migrate?.body).toContain(`now ${target} answers`);
-  expect(migrate?.body).toContain(`undone: web is asked to run on ${target}`);
+  expect(migrate?.body).toContain(`web is no longer asked to run on ${target}`);
   // The last status has no override left to list.
   expect(migrate?.body).not.toContain("Set by hand");
   expect(migrate?.body).toMatch(new RegExp(`web-server +Started +${target}`));

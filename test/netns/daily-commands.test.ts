@@ -150,7 +150,9 @@ describe.skipIf(lacks(NAMESPACES))(
         managed: false,
       });
       const ready = await told("node", "ready", place, "--wait");
-      expect(ready).toMatch(new RegExp(`^undone: ${place} is in maintenance\nsettled after`));
+      expect(ready).toMatch(
+        new RegExp(`^${place} is no longer in maintenance\nsettled after .*: ${place} is online`),
+      );
       expect(await work()).toMatchObject({ role: "Started", nodes, managed: true });
       expect((await report()).overrides).toEqual([]);
     });
@@ -166,7 +168,7 @@ describe.skipIf(lacks(NAMESPACES))(
         new RegExp(`work is banned from ${from} .*→ paceline resource clear work`),
       );
       expect(await told("resource", "clear", "work", "--wait")).toContain(
-        `undone: work is banned from ${from}\n`,
+        `work is no longer banned from ${from}\n`,
       );
       expect((await work()).nodes).toEqual([to]);
     });
@@ -180,7 +182,7 @@ describe.skipIf(lacks(NAMESPACES))(
       expect(await work()).toMatchObject({ role: "Stopped", nodes: [], targetRole: "Stopped" });
       const started = await told("resource", "start", "work", "--wait");
       expect(started).toMatch(
-        /^undone: work is asked to stay stopped\nsettled after .*: work runs on node\d\n$/,
+        /^work is no longer asked to stay stopped\n {2}start {2}work .*\nsettled after .*: work runs on node\d\n$/,
       );
       expect(await work()).toMatchObject({ role: "Started" });
     });

@@ -4,6 +4,7 @@ import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { Prober, startEchoes } from "../support/prober.ts";
+import { rollingReboot } from "../support/rolling-reboot.ts";
 
 const VIP = "10.77.0.100";
 const PORT = 7007;
@@ -60,6 +61,20 @@ describe.skipIf(lacks(NAMESPACES))(
       await until("another node answers the client", async () => prober.current !== owner.name);
       const row = (await other.report())?.nodes.find(({ name }) => name === owner.name);
       expect(row?.state).toBe("standby");
+      prober.stop();
+    });
+
+    test("the manual's rolling reboot waits for each node, however slowly it boots", async () => {
+      const { other, prober } = await start();
+      const rebooted: string[] = [];
+      await rollingReboot(lab, other, async (node) => {
+        const rest = lab.nodes.filter((each) => each !== node);
+        for (const each of rest) expect((await each.report())?.quorum.votes).toBe(3);
+        expect(await Promise.all(rest.map((each) => each.hasAddress(VIP)))).toContain(true);
+        rebooted.push(node.name);
+      });
+      expect(rebooted).toHaveLength(2);
+      for (const each of lab.nodes) expect((await each.report())?.quorum.votes).toBe(3);
       prober.stop();
     });
 

@@ -96,7 +96,7 @@ describe.skipIf(lacks(NAMESPACES, AGENTS))("DRBD's handlers", { timeout: 120_000
       stderr: expect.stringContaining("refused"),
     });
     await shown(node1, "status").toContain("no node could take over disk");
-    await paceline(node2, "resource migrate disks node2 --role Promoted");
+    await paceline(node2, "resource migrate disks node2 --role Promoted --force");
     await node1.stop();
     await shown(node2, "status").toContain("choose-data");
     await paceline(node2, "resource cleanup disk");

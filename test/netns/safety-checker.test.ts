@@ -45,6 +45,14 @@ describe.skipIf(lacks(...NEEDS))("the safety checker", { timeout: 400_000 }, () 
     );
   });
 
+  test("exit codes and closing sentences agree with what the machines did", async () => {
+    const cluster = new OperatedCluster(OPERATOR_KINDS[0]!, 1);
+    onTestFinished(() => cluster.close());
+    await cluster.start();
+    await cluster.runCommands(8);
+    expect(cluster.counts["claims checked"], showEvidence(cluster.records())).toBeGreaterThan(4);
+  });
+
   test("service resumes while its holder is isolated, after one fencing and one move", async () => {
     const cluster = new LastingCluster(LASTING_KINDS[0]!);
     onTestFinished(() => cluster.close());

@@ -35,6 +35,19 @@ export interface Site {
   run(node: string, command: string): Steps<boolean>;
 }
 
+export interface CliResult {
+  readonly exit: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+/** A site whose commands go through the real CLI. */
+export interface CommandSite extends Site {
+  /** How long `writersOf` may take to show a change. */
+  readonly lagMs: Millis;
+  cli(node: string, command: string): Steps<CliResult>;
+}
+
 /** Waits until the condition holds or the time is over. */
 export function* waitFor(site: Site, limitMs: Millis, condition: () => boolean): Steps {
   const end = site.now() + limitMs;

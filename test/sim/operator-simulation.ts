@@ -4,6 +4,7 @@ import { findMutualFencing } from "../operator/mutual-fencing.ts";
 import { OrderJudge } from "../operator/order-judge.ts";
 import { drawOutage, drawSwitchingMs, oneOf } from "../operator/outage-events.ts";
 import type { Steps } from "../operator/site.ts";
+import { SkepticalOperator } from "../operator/skeptical-operator.ts";
 import { TruthfulOperator } from "../operator/truthful-operator.ts";
 import { ActiveOnce } from "./checkers/active-once.ts";
 import { FrameOnce } from "./checkers/frame-once.ts";
@@ -11,6 +12,7 @@ import { MandatoryOrders } from "./checkers/mandatory-orders.ts";
 import { PromotedOnce } from "./checkers/promoted-once.ts";
 import { type ClusterResult, type ClusterRun, newDaemon } from "./cluster-simulation.ts";
 import { type OperatorProfile, operatorDefinition } from "./operator-profiles.ts";
+import { SimulatedCommandSite } from "./simulated-cli.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import { SimulatedSite } from "./simulated-site.ts";
 import { profileOf } from "./small-cluster.ts";
@@ -55,6 +57,26 @@ export function simulateOperator(run: OperatorRun): OperatorResult {
   cluster.checkEnd();
   const { counts } = site;
   return { cluster, counts, acknowledged: counts["acknowledged changes"] ?? 0, recoveryMs };
+}
+
+/** Runs everyday commands through the real CLI, and checks what they report. Throws on a violation. */
+export async function simulateCommands(
+  run: OperatorRun,
+  count: number,
+): Promise<SimulatedCommandSite> {
+  const random = new SeededRandom(run.seed);
+  const names = Array.from({ length: run.profile.nodes }, (_, i) => `node${i + 1}`);
+  const define = (revision: string): string => operatorDefinition(run.profile, names, revision);
+  const cluster = newCluster(run, names, define("0"), new OrderJudge());
+  const agentMs = oneOf([2, 300, 2_000], random);
+  for (const { world } of cluster.hosts) world.latencyMin = agentMs;
+  run.prepare?.(cluster);
+  const site = new SimulatedCommandSite(cluster, define);
+  cluster.startAll();
+  await site.perform(new TruthfulOperator(site, random).restore());
+  await site.perform(new SkepticalOperator(site, random).run(count));
+  cluster.checkEnd();
+  return site;
 }
 
 function newCluster(

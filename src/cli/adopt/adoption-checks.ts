@@ -4,7 +4,7 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { changesView } from "../../views/explain/changes-view.ts";
 import { authorOf } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
-import { setOverride } from "../common/override-change.ts";
+import { commitChange, overrideFor } from "../common/override-change.ts";
 import { settle } from "../common/settle.ts";
 import { PAUSE_MS } from "./adopting-host.ts";
 import { type Adoption, RESUME, requireConsent, showActive, timeoutOf } from "./adoption.ts";
@@ -60,7 +60,8 @@ export async function checkPlan(adoption: Adoption, client: ControlClient): Prom
     await requireConsent(adoption, `Keep ${list} with an override?`);
     for (const [target, node] of pins) {
       const spec = { kind: "migrate", target, node } as const;
-      await setOverride(context, client, spec, { reason: "kept in place by paceline adopt" });
+      const override = overrideFor(context, spec, { reason: "kept in place by paceline adopt" });
+      await commitChange(context, client, { report, override, changes: [] }, {});
       pinned.add(target);
     }
   }

@@ -16,6 +16,8 @@ export interface CliProcess {
   err(text: string): void;
   /** Called once the command line is parsed. */
   begin?(purpose: CommandPurpose): void;
+  /** Replaces the control socket. */
+  connect?(): Promise<ControlClient>;
   now(): number;
   ask(question: string): Promise<string>;
 }

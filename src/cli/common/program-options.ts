@@ -23,25 +23,38 @@ export const REVERT: OptionSpec = [
   "wait, and have the DC roll back if an affected resource was serving and does not return",
 ];
 
-export interface OverrideOptions extends WaitOptions {
-  readonly reason?: string;
-  /** Milliseconds from now. */
-  readonly expires?: Millis;
+export interface DryRunOptions {
+  readonly dryRun?: boolean;
+}
+
+export const DRY_RUN: OptionSpec = ["--dry-run", "show what would happen, and change nothing"];
+
+export interface PlanOptions extends DryRunOptions {
   readonly force?: boolean;
 }
 
-/** The options of every command that sets an override. */
-export const OVERRIDE: readonly OptionSpec[] = [
-  ["--reason <text>", "the reason, which status shows until the change is undone"],
-  ["--expires <span>", "undo it automatically after 30min, 2h, 1d …", readSpan],
-  WAIT,
+/** The options of every command that can stop a service as a side effect. */
+export const PLAN: readonly OptionSpec[] = [
+  DRY_RUN,
+  ["--force", "continue even if a service would stop, without asking"],
 ];
 
-/** The options of the commands that move resources. */
-export const MOVE: readonly OptionSpec[] = [
-  ...OVERRIDE,
-  ["--force", "even if a resource would move to a node that is not ready for it"],
+export interface OverrideOptions extends WaitOptions, PlanOptions {
+  readonly reason?: string;
+  /** Milliseconds from now. */
+  readonly expires?: Millis;
+}
+
+export const TEMPORARY: readonly OptionSpec[] = [
+  ["--reason <text>", "the reason, which status shows until the change is undone"],
+  ["--expires <span>", "undo it automatically after 30min, 2h, 1d …", readSpan],
 ];
+
+/** The options of every command that sets an override. */
+export const OVERRIDE: readonly OptionSpec[] = [...TEMPORARY, WAIT, ...PLAN];
+
+/** The options of every command that removes an override. */
+export const REMOVAL: readonly OptionSpec[] = [WAIT, ...PLAN];
 
 export interface YesOptions {
   readonly yes?: boolean;

@@ -17,7 +17,9 @@ const REPEATABLE: ReadonlySet<string> = new Set([
   "simulate",
 ]);
 
-/** Wraps a client so that it retries idempotent requests while there is no DC. */
+const PASSING: ReadonlySet<string> = new Set(["NO_DC", "NOT_READY"]);
+
+/** Wraps a client so that it retries idempotent requests while there is no DC, or it is taking over. */
 export function retryingClient(client: ControlClient): ControlClient {
   return {
     closed: client.closed,
@@ -28,7 +30,7 @@ export function retryingClient(client: ControlClient): ControlClient {
         try {
           return await client.request(request, options);
         } catch (error) {
-          const isPassing = error instanceof ControlError && error.code === "NO_DC";
+          const isPassing = error instanceof ControlError && PASSING.has(error.code);
           const isOver = performance.now() - started > PATIENCE_MS;
           if (!isPassing || isOver || !REPEATABLE.has(request.method)) throw error;
         }

@@ -9,8 +9,9 @@ import { cutOffText, legText, legView } from "../../views/reports/drill-view.ts"
 import { type CliContext, confirmOrThrow, printJson, withClient } from "../common/cli-context.ts";
 import { shownError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showDryRun } from "../common/dry-run.ts";
 import { overrideFor } from "../common/override-change.ts";
-import type { YesOptions } from "../common/program-options.ts";
+import type { DryRunOptions, YesOptions } from "../common/program-options.ts";
 import { refuseLockOut } from "../common/replica-readiness.ts";
 import { settle } from "../common/settle.ts";
 import { cleanMoves } from "./clean-drill.ts";
@@ -19,7 +20,7 @@ import { type DrillLegs, type DrillMoves, recordDrill, runDrill } from "./drill-
 import { type Drill, drillOf, refuseOutage } from "./drill-target.ts";
 import { cutOffOf, hardMoves } from "./hard-drill.ts";
 
-export interface DrillOptions extends YesOptions {
+export interface DrillOptions extends YesOptions, DryRunOptions {
   readonly probe?: readonly string[];
   readonly hard?: boolean;
   readonly fence?: boolean;
@@ -55,6 +56,12 @@ export async function drillCommand(
       // A scheduled drill may begin during a transition, so wait for that to end.
       if (options.as !== undefined) await settle(client, PATIENCE_MS).catch(() => undefined);
       const { drill, changes, moves, warning } = await prepare(context, client, name, options);
+      if (options.dryRun) {
+        const effect = "the drill has made these moves, and reversed them";
+        return showDryRun(context, warning === undefined ? [effect] : [warning, effect], {
+          changes,
+        });
+      }
       if (!(await isAgreed(context, drill, changes, warning, options.yes === true))) {
         context.err("nothing was done\n");
         return EXIT.failed;
@@ -69,7 +76,8 @@ export async function drillCommand(
   } catch (error) {
     const { message } = shownError(error);
     if (begun !== undefined) await recordDrill(context, called, "failed", message, begun);
-    else if (options.as !== undefined) await recordDrill(context, called, "skipped", message);
+    else if (options.as !== undefined && !options.dryRun)
+      await recordDrill(context, called, "skipped", message);
     throw error;
   } finally {
     for (const { probe } of probes) probe.stop();

@@ -4,6 +4,7 @@ import { nodesAt, sitesOf, siteTarget } from "../../model/definition/node-sites.
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "../common/cli-error.ts";
+import { stoppedBy } from "../common/expected-outcome.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import { verifyManagedGone, verifyNodeEmpty, verifySiteEmpty } from "../common/node-verdicts.ts";
 import type { OverrideSpec, Verify } from "../common/override-change.ts";
@@ -176,31 +177,11 @@ export function refuseOutage(
   const unready = findUnreadyMove(report, changes);
   if (unready !== undefined)
     throw new CliError("NO_SUCCESSOR", `nothing was done: ${unready.message}`, unready.hint);
-  const [first, ...others] = lostBy(report, changes);
+  const blocked = changes.flatMap(({ resource, blocked }) => (blocked ? (resource ?? []) : []));
+  const stopped = stoppedBy(report, changes).map(({ clone, id }) => clone ?? id);
+  const [first, ...others] = new Set([...stopped, ...blocked]);
   if (first === undefined) return;
   const names = [first, ...others].join(", ");
   const message = `no node can take over ${names}: nothing was done`;
   throw new CliError("NO_SUCCESSOR", message, `paceline explain ${first}`);
-}
-
-/**
- * The resources that would stop and not start elsewhere. A clone may lose an instance, but each
- * demotion must be matched by a promotion.
- */
-export function lostBy({ resources }: StatusReport, changes: readonly SummaryRow[]): string[] {
-  const lost = new Set<string>();
-  const promoted = new Map<string, number>();
-  for (const { resource, action, blocked, fromRole, toRole } of changes) {
-    if (resource === undefined) continue;
-    const clone = resources.find(({ id }) => id === resource)?.clone;
-    if (clone == null) {
-      if (action === "stop" || blocked === true) lost.add(resource);
-      continue;
-    }
-    const gained = Number(toRole === "Promoted" && blocked !== true);
-    const given = Number(fromRole === "Promoted");
-    promoted.set(clone, (promoted.get(clone) ?? 0) + gained - given);
-  }
-  for (const [clone, balance] of promoted) if (balance < 0) lost.add(clone);
-  return [...lost];
 }

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { CommandMaker } from "../common/command-maker.ts";
-import { collect, YES } from "../common/program-options.ts";
+import { collect, DRY_RUN, YES } from "../common/program-options.ts";
 import type { DrillOptions } from "./drill-command.ts";
 
 /** `paceline drill`. */
@@ -20,6 +20,7 @@ export function addDrillCommand(program: Command, maker: CommandMaker): void {
         "name of the drill in the timeline, which then also records why a drill did not begin",
       ],
       YES,
+      DRY_RUN,
     ],
   );
 }

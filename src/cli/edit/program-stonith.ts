@@ -1,4 +1,4 @@
-import { YES } from "../common/program-options.ts";
+import { DRY_RUN, YES } from "../common/program-options.ts";
 import type { FenceOptions } from "../fence/fence-command.ts";
 import { type EditGroup, listing } from "./edit-group.ts";
 
@@ -41,7 +41,7 @@ export function addStonithCommands(stonith: EditGroup): void {
         node,
         options,
       ),
-    [["--off", "the same as fence off"], YES],
+    [["--off", "the same as fence off"], YES, DRY_RUN],
   );
   const level = stonith.group("level", "the order in which the devices of a node are tried");
   level.pcs("add <level> <node> <device...>", "add a level, in which all devices must succeed");

@@ -20,9 +20,10 @@ import {
 } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showChanges, showDryRun } from "../common/dry-run.ts";
 import { currentStatus } from "../common/override-change.ts";
-import type { YesOptions } from "../common/program-options.ts";
-import { activeNodes, knownNode } from "../common/report-names.ts";
+import type { DryRunOptions, YesOptions } from "../common/program-options.ts";
+import { knownNode } from "../common/report-names.ts";
 import { confirmRisks } from "./confirm-risks.ts";
 
 /** The wait for a fencing if the daemon states no limit, and the longest that a timer allows. */
@@ -136,10 +137,19 @@ export async function fenceTest(context: CliContext, node: string): Promise<Exit
   return await ask(context, "test", node);
 }
 
-export interface FenceOptions extends YesOptions {
+export interface FenceOptions extends YesOptions, DryRunOptions {
   readonly unlessOff?: boolean;
   readonly staysOff?: boolean;
 }
+
+type Switching = "off" | "on" | "reboot" | "confirm";
+
+const EFFECTS: Readonly<Record<Switching, string>> = {
+  off: "is powered off",
+  on: "is powered on",
+  reboot: "has been powered off, and boots",
+  confirm: "counts as off, so that its resources may start elsewhere",
+};
 
 /**
  * `paceline fence off|on|reboot|confirm NODE`: shows the consequences and asks for confirmation
@@ -147,50 +157,67 @@ export interface FenceOptions extends YesOptions {
  */
 export async function fenceNode(
   context: CliContext,
-  action: "off" | "on" | "reboot" | "confirm",
+  action: Switching,
   name: string,
   options: FenceOptions,
 ): Promise<ExitCode> {
-  let isDone = false;
-  let staysOff = options.staysOff === true;
-  const question = await withClient(context, async (client) => {
+  const { report, isDone, changes } = await withClient(context, async (client) => {
     const report = await client.request({ method: "status" });
     const node = knownNode(report, name);
-    isDone = options.unlessOff === true && isKnownOff(report, node);
+    const isOff = (current: StatusReport): boolean => isKnownOff(current, node);
     // The node may have returned since this one was cut off.
-    isDone &&= await currentStatus(client).then(
-      (current) => isKnownOff(current, node),
-      () => false,
-    );
-    if (action === "on" || isDone) return undefined;
-    const running = report.resources.filter((each) => activeNodes([each]).includes(node));
-    const what =
-      running.length === 0 ? "" : ` Active there: ${running.map((each) => each.id).join(", ")}.`;
-    if (action === "confirm") {
-      for (const risk of confirmRisks(report, node)) context.err(`warning: ${plain(risk)}\n`);
-      // An answer to the question is a promise too, but `--yes` is not.
-      staysOff ||= mustStayOff(report) && options.yes !== true;
-      const promise = staysOff ? ", and does it stay off until the tie-breaker answers" : "";
-      return `Is ${node} really off${promise}? If it still runs, its resources will run twice and data may be lost.`;
-    }
-    return `This cuts the power of ${node} at once.${what}${quorumCost(report, node)} Continue?`;
+    const isDone =
+      options.unlessOff === true &&
+      isOff(report) &&
+      (await currentStatus(client).then(isOff, () => false));
+    const isShown = options.dryRun || (context.interactive && !options.yes);
+    const isLost = isShown && !isDone && (action === "off" || action === "reboot");
+    // Only the loss of a member can be predicted, and fencing must not depend on the planner.
+    const outlook = isLost
+      ? await client.request({ method: "what-if", lost: node }).catch(() => undefined)
+      : undefined;
+    return { report, isDone, changes: outlook?.changes };
   });
   if (isDone) {
-    const report: FenceReport = {
+    const result: FenceReport = {
       target: name,
       action,
       outcome: "succeeded",
       detail: "off already",
     };
-    if (context.json) printJson(context, report);
+    if (context.json) printJson(context, result);
     else context.out(`${name} is off already\n`);
     return EXIT.ok;
   }
-  if (question !== undefined && !(await confirmOrThrow(context, question, options.yes === true))) {
+  if (action === "confirm")
+    for (const risk of confirmRisks(report, name)) context.err(`warning: ${plain(risk)}\n`);
+  if (options.dryRun) {
+    const cost = action === "off" || action === "reboot" ? quorumCost(report, name).trim() : "";
+    const effects = [`${name} ${EFFECTS[action]}`, ...(cost === "" ? [] : [cost])];
+    return showDryRun(context, effects, { target: name, action, ...(changes && { changes }) });
+  }
+  // An answer to the question is a promise too, but `--yes` is not.
+  const staysOff =
+    options.staysOff === true || (action === "confirm" && mustStayOff(report) && !options.yes);
+  showChanges(context.err, context.paint, changes ?? []);
+  const question = action === "confirm" ? offQuestion(name, staysOff) : cutQuestion(report, name);
+  if (action !== "on" && !(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
     return EXIT.failed;
   }
   return await ask(context, action, name, staysOff);
+}
+
+function offQuestion(node: string, staysOff: boolean): string {
+  const promise = staysOff ? ", and does it stay off until the tie-breaker answers" : "";
+  return `Is ${node} really off${promise}? If it still runs, its resources will run twice and data may be lost.`;
+}
+
+function cutQuestion(report: StatusReport, node: string): string {
+  const running = report.resources.filter(({ nodes }) => nodes.includes(node));
+  const what =
+    running.length === 0 ? "" : ` Active there: ${running.map((each) => each.id).join(", ")}.`;
+  return `This cuts the power of ${node} at once.${what}${quorumCost(report, node)} Continue?`;
 }
 
 /** Whether the node was fenced after it was lost, or left after stopping all its resources. */
@@ -254,7 +281,7 @@ async function ask(
     const by = report.device === undefined ? "" : ` by ${plain(report.device)}`;
     context.out(
       action === "confirm"
-        ? `${plain(target)} counts as off now: ${plain(author)} confirmed it, and its resources start elsewhere\n`
+        ? `${plain(target)} counts as off now: ${plain(author)} confirmed it, so its resources may start elsewhere\n`
         : `${action} of ${plain(target)} ${report.outcome.replaceAll("-", " ")}${by}${took}${detail}\n`,
     );
   }

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup, type OptionSpec } from "../common/command-maker.ts";
-import { YES, type YesOptions } from "../common/program-options.ts";
+import { DRY_RUN, type DryRunOptions, YES, type YesOptions } from "../common/program-options.ts";
 import type { FenceOptions } from "./fence-command.ts";
 
 const load = () => import("./fence-command.ts");
@@ -57,15 +57,15 @@ export function addFenceCommands(program: Command, maker: CommandMaker): void {
       description,
       async (context, [node], options) =>
         (await load()).fenceNode(context, action, node ?? "", options),
-      [YES, ...more],
+      [YES, DRY_RUN, ...more],
     );
   }
-  maker.add<YesOptions>(
+  maker.add<YesOptions & DryRunOptions>(
     fence,
     "wipe-sbd <disk>",
     "erase a former SBD disk, so that the tie-breaker can use it",
     async (context, [disk], options) =>
       (await import("./wipe-sbd-command.ts")).wipeSbd(context, disk ?? "", options),
-    [YES],
+    [YES, DRY_RUN],
   );
 }

@@ -3,13 +3,14 @@ import { plain } from "../../views/format/paint.ts";
 import { type CliContext, confirmOrThrow, printJson } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import type { YesOptions } from "../common/program-options.ts";
+import { showDryRun } from "../common/dry-run.ts";
+import type { DryRunOptions, YesOptions } from "../common/program-options.ts";
 
 /** `paceline fence wipe-sbd DISK`: frees a former SBD disk for the tie-breaker, and refuses any other. */
 export async function wipeSbd(
   context: CliContext,
   disk: string,
-  options: YesOptions,
+  options: YesOptions & DryRunOptions,
 ): Promise<ExitCode> {
   const failed = (error: Error): never => {
     throw new CliError("WIPE_FAILED", `cannot wipe ${disk}: ${error.message}`);
@@ -18,6 +19,8 @@ export async function wipeSbd(
     const hint = "check the path; a disk is wiped only once, from any one node";
     throw new CliError("NO_SBD_HEADER", `${disk} has no SBD header, and was not changed`, hint);
   }
+  if (options.dryRun)
+    return showDryRun(context, [`the first megabyte of ${disk} is erased`], { disk });
   const question = `This erases the first megabyte of ${plain(disk)}. A node that still runs sbd may reset itself. Continue?`;
   if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");

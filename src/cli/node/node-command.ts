@@ -1,6 +1,7 @@
 import type { OverrideKind } from "../../model/cluster/cib.ts";
 import { siteOf, targetedSite } from "../../model/definition/node-sites.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { endBeforeCommit, planChange, reviewDestinations } from "../common/change-plan.ts";
 import {
   authorOf,
   type CliContext,
@@ -10,18 +11,20 @@ import {
 } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { reviewDestinations } from "../common/destination-review.ts";
+import { showDryRun } from "../common/dry-run.ts";
 import { verifyNodeEmpty } from "../common/node-verdicts.ts";
 import {
+  changeOverrides,
+  commitChange,
   currentStatus,
-  nothingToDo,
-  removeOverrides,
-  setOverride,
+  overrideFor,
   type Verify,
 } from "../common/override-change.ts";
 import { reviewDemotion } from "../common/primary-moves.ts";
-import type { OverrideOptions, YesOptions } from "../common/program-options.ts";
+import type { DryRunOptions, OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
+import { returnNodes } from "../common/returning-nodes.ts";
+import { reviewDrain } from "./drain-review.ts";
 
 /** A drain waits as long as slow databases need to stop. */
 const DRAIN_WAIT_MS = 600_000;
@@ -30,8 +33,26 @@ export async function standbyNode(
   context: CliContext,
   name: string | undefined,
   options: OverrideOptions,
+  purpose?: "drain",
 ): Promise<ExitCode> {
-  return await setForNode(context, "standby", name, options, verifyNodeEmpty);
+  return await withClient(context, async (client) => {
+    const report = await currentStatus(client);
+    const node = knownNode(report, name);
+    const leaving = report.resources.filter(({ nodes }) => nodes.includes(node));
+    reviewDemotion(context, report, leaving, purpose && !options.force ? "checked" : "forced");
+    const spec = { kind: "standby", target: node, ...(purpose && { purpose }) } as const;
+    const plan = await planChange(client, report, {
+      override: overrideFor(context, spec, options),
+    });
+    reviewDestinations(context, plan, options);
+    const verify = purpose
+      ? await reviewDrain(context, client, { plan, node }, options)
+      : verifyNodeEmpty(node);
+    return (
+      (await endBeforeCommit(context, plan, options)) ??
+      (await commitChange(context, client, plan, options, verify))
+    );
+  });
 }
 
 export async function drainNode(
@@ -39,8 +60,8 @@ export async function drainNode(
   name: string | undefined,
   options: OverrideOptions,
 ): Promise<ExitCode> {
-  const drain = { reason: "drain", ...options, isDrain: true, wait: options.wait ?? DRAIN_WAIT_MS };
-  return await setForNode(context, "standby", name, drain, verifyNodeEmpty);
+  const drain = { reason: "drain", ...options, wait: options.wait ?? DRAIN_WAIT_MS };
+  return await standbyNode(context, name, drain, "drain");
 }
 
 export async function maintainNode(
@@ -48,7 +69,12 @@ export async function maintainNode(
   name: string | undefined,
   options: OverrideOptions,
 ): Promise<ExitCode> {
-  return await setForNode(context, "maintenance", name, options, () => isQuiet);
+  return await withClient(context, async (client) => {
+    const report = await currentStatus(client);
+    const target = knownNode(report, name);
+    const override = overrideFor(context, { kind: "maintenance", target }, options);
+    return await changeOverrides(context, client, { report, override, verify: isQuiet }, options);
+  });
 }
 
 export async function onlineNode(
@@ -68,9 +94,14 @@ export async function readyNode(
 }
 
 /** `paceline node recover`. */
-export async function recoverNodes(context: CliContext, options: YesOptions): Promise<ExitCode> {
-  const question =
-    "Changes that no running node has stored will be lost, so resources that were stopped by hand may start. Continue?";
+export async function recoverNodes(
+  context: CliContext,
+  options: YesOptions & DryRunOptions,
+): Promise<ExitCode> {
+  const effect =
+    "changes that no running node has stored will be lost, so resources that were stopped by hand may start";
+  if (options.dryRun) return showDryRun(context, [effect]);
+  const question = `Without the lost state, ${effect}. Continue?`;
   if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
     return EXIT.failed;
@@ -81,26 +112,6 @@ export async function recoverNodes(context: CliContext, options: YesOptions): Pr
   if (context.json) printJson(context, result);
   else context.out(`accepted the loss on ${result.nodes.join(", ")}; see: paceline status\n`);
   return EXIT.ok;
-}
-
-async function setForNode(
-  context: CliContext,
-  kind: OverrideKind,
-  name: string | undefined,
-  options: OverrideOptions & { readonly isDrain?: boolean },
-  verify: (node: string) => Verify,
-): Promise<ExitCode> {
-  return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
-    const node = knownNode(report, name);
-    const leaving = report.resources.filter(({ nodes }) => nodes.includes(node));
-    const spec = { kind, target: node };
-    if (kind === "standby") {
-      reviewDemotion(context, report, leaving, options.isDrain ? "checked" : "forced");
-      await reviewDestinations(context, client, report, spec, options);
-    }
-    return await setOverride(context, client, spec, options, verify(node));
-  });
 }
 
 async function removeForNode(
@@ -121,8 +132,14 @@ async function removeForNode(
         throw new CliError("SITE_IN_STANDBY", message, `paceline site online ${site}`);
       context.err(`${message}; to end that too: paceline site online ${site}\n`);
     }
-    if (found.length > 0) return await removeOverrides(context, client, found, options);
-    return nothingToDo(context, notSet(report, knownNode(report, name), kind));
+    if (found.length === 0) refuseIfDefined(report, knownNode(report, name), kind);
+    const unset = `${wanted} is not in ${kind}`;
+    return await returnNodes(
+      context,
+      client,
+      { report, nodes: [wanted], remove: found, unset },
+      options,
+    );
   });
 }
 
@@ -131,9 +148,9 @@ function siteInStandby({ nodes, overrides }: StatusReport, node: string): string
   return overrides.some(({ target }) => targetedSite(target) === site) ? site : undefined;
 }
 
-function notSet(report: StatusReport, node: string, kind: OverrideKind): string {
+function refuseIfDefined(report: StatusReport, node: string, kind: OverrideKind): void {
   const state = report.nodes.find((each) => each.name === node)?.state;
-  if (state !== kind) return `${node} is not in ${kind}: nothing to end`;
+  if (state !== kind) return;
   throw new CliError(
     "IN_DEFINITION",
     `${node} is in ${kind} by the definition, not by hand`,

@@ -1,11 +1,12 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
 import {
-  MOVE,
+  DRY_RUN,
+  type DryRunOptions,
   OVERRIDE,
   type OverrideOptions,
+  REMOVAL,
   readSpan,
-  WAIT,
   YES,
   type YesOptions,
 } from "../common/program-options.ts";
@@ -25,7 +26,7 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
     "standby [node]",
     "move everything off a node and keep it off",
     async (context, [name], options) => (await load()).standbyNode(context, name, options),
-    MOVE,
+    OVERRIDE,
   );
   maker
     .add<OverrideOptions>(
@@ -33,15 +34,15 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
       "online [node]",
       "end standby",
       async (context, [name], options) => (await load()).onlineNode(context, name, options),
-      [WAIT],
+      REMOVAL,
     )
     .alias("unstandby");
   maker.add<OverrideOptions>(
     node,
     "drain [node]",
-    "standby, and wait until nothing runs there any more (for a reboot or an upgrade)",
+    "standby, and wait until the node can be switched off (for a reboot or an upgrade)",
     async (context, [name], options) => (await load()).drainNode(context, name, options),
-    MOVE,
+    OVERRIDE,
   );
   maker.add<OverrideOptions>(
     node,
@@ -56,34 +57,35 @@ export function addNodeCommands(program: Command, maker: CommandMaker): void {
       "ready [node]",
       "end maintenance",
       async (context, [name], options) => (await load()).readyNode(context, name, options),
-      [WAIT],
+      REMOVAL,
     )
     .alias("unmaintenance");
   addRepairCommands(node, maker);
 }
 
 function addRepairCommands(node: Command, maker: CommandMaker): void {
-  maker.add<YesOptions>(
+  maker.add<YesOptions & DryRunOptions>(
     node,
     "recover",
     "stop waiting for lost state, and continue with the newest state that is left",
     async (context, _args, options) => (await load()).recoverNodes(context, options),
-    [YES],
+    [YES, DRY_RUN],
   );
-  maker.add<YesOptions>(
+  maker.add<YesOptions & DryRunOptions>(
     node,
     "choose-state <node>",
     "where the stored states contradict each other, keep that node's and save the others",
     async (context, [name], options) =>
       (await import("./state-commands.ts")).chooseState(context, name ?? "", options),
-    [YES],
+    [YES, DRY_RUN],
   );
-  maker.add(
+  maker.add<DryRunOptions>(
     node,
     "acknowledge <node>",
     "end the report about the changes that a node set aside after a forced takeover",
-    async (context, [name]) =>
-      (await import("./state-commands.ts")).acknowledgeState(context, name ?? ""),
+    async (context, [name], options) =>
+      (await import("./state-commands.ts")).acknowledgeState(context, name ?? "", options),
+    [DRY_RUN],
   );
   maker.add<NodeCheckOptions>(
     node,
@@ -97,12 +99,12 @@ function addRepairCommands(node: Command, maker: CommandMaker): void {
       ["--wait <span>", "how long to retry nodes that do not answer", readSpan],
     ],
   );
-  maker.add<YesOptions>(
+  maker.add<YesOptions & DryRunOptions>(
     node,
     "fence <node>",
     "cut a node's power and start it again (the same as fence reboot)",
     async (context, [name], options) =>
       (await import("../fence/fence-command.ts")).fenceNode(context, "reboot", name ?? "", options),
-    [YES],
+    [YES, DRY_RUN],
   );
 }

@@ -10,18 +10,25 @@ import {
 } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import type { YesOptions } from "../common/program-options.ts";
+import { showDryRun } from "../common/dry-run.ts";
+import type { DryRunOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
 
 const POLL_MS = 200;
 const POLLS = 150;
 
 /** `paceline node acknowledge NODE`. */
-export async function acknowledgeState(context: CliContext, name: string): Promise<ExitCode> {
-  const result = await withClient(context, async (client) => {
-    const node = knownNode(await client.request({ method: "status" }), name);
-    return await client.request({ method: "acknowledge-state", node, author: authorOf(context) });
-  });
+export async function acknowledgeState(
+  context: CliContext,
+  name: string,
+  options: DryRunOptions,
+): Promise<ExitCode> {
+  const node = await nodeNamed(context, name);
+  if (options.dryRun)
+    return showDryRun(context, [`status no longer reports the states that ${node} has set aside`]);
+  const result = await withClient(context, (client) =>
+    client.request({ method: "acknowledge-state", node, author: authorOf(context) }),
+  );
   if (context.json) printJson(context, result);
   else
     context.out(
@@ -34,11 +41,14 @@ export async function acknowledgeState(context: CliContext, name: string): Promi
 export async function chooseState(
   context: CliContext,
   name: string,
-  options: YesOptions,
+  options: YesOptions & DryRunOptions,
 ): Promise<ExitCode> {
-  const node = await withClient(context, async (client) =>
-    knownNode(await client.request({ method: "status" }), name),
-  );
+  const node = await nodeNamed(context, name);
+  if (options.dryRun)
+    return showDryRun(context, [
+      `the cluster continues with the definition, overrides and databases of ${node}`,
+      "the other side's settings are saved, but writes that only its databases have are lost",
+    ]);
   const question = `The cluster will continue with the definition, overrides and databases of ${node}. The other side's settings are saved, but writes that only its databases have are lost. Continue?`;
   if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
@@ -52,6 +62,12 @@ export async function chooseState(
   else
     context.out(`the cluster continues with the state of ${plain(node)}; see: paceline status\n`);
   return EXIT.ok;
+}
+
+function nodeNamed(context: CliContext, name: string): Promise<string> {
+  return withClient(context, async (client) =>
+    knownNode(await client.request({ method: "status" }), name),
+  );
 }
 
 async function untilAgreed(client: ControlClient, node: string): Promise<void> {

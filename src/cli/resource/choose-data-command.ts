@@ -5,7 +5,9 @@ import type { ResourceReport, StatusReport } from "../../model/reports/status-re
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showDryRun } from "../common/dry-run.ts";
 import { currentStatus } from "../common/override-change.ts";
+import type { DryRunOptions } from "../common/program-options.ts";
 import { knownNode, knownRows } from "../common/report-names.ts";
 
 const POLL_MS = 200;
@@ -22,7 +24,7 @@ export async function chooseData(
   context: CliContext,
   target: string,
   nodeName: string,
-  acceptsLoss: boolean,
+  { acceptLoss, dryRun }: DryRunOptions & { readonly acceptLoss: boolean },
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
     const status = await statusAfterStart(client, target, nodeName);
@@ -35,7 +37,9 @@ export async function chooseData(
     if (choice === undefined)
       return withoutChoice(context, knownRows(status, target), target, node);
     const { resource, offer } = choice;
-    const isAllowed = (each: string): boolean => acceptsLoss || each.startsWith("first ");
+    const isAllowed = (each: string): boolean => acceptLoss || each.startsWith("first ");
+    const effect = `${target} continues with the data on ${node}; the other nodes copy it`;
+    if (dryRun && isAllowed(offer)) return showDryRun(context, [effect], { resource, node });
     if (!isAllowed(offer) || !(await answer(client, { node, resource, offer }, isAllowed))) {
       throw usageError(
         `${node} may lack confirmed writes of ${target}`,
@@ -43,7 +47,7 @@ export async function chooseData(
       );
     }
     if (context.json) printJson(context, { resource, node });
-    else context.out(`${target} continues with the data on ${node}; the other nodes copy it\n`);
+    else context.out(`${effect}\n`);
     return EXIT.ok;
   });
 }

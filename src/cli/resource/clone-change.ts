@@ -4,9 +4,10 @@ import type { StatusReport } from "../../model/reports/status-report.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { type DryRunResult, showDryRun } from "../common/dry-run.ts";
 import { Interruption } from "../common/interruption.ts";
 import { currentStatus } from "../common/override-change.ts";
-import { type WaitOptions, waitMs } from "../common/program-options.ts";
+import { type DryRunOptions, type WaitOptions, waitMs } from "../common/program-options.ts";
 import { settleUntil } from "../common/replica-readiness.ts";
 import { knownRows, rowsOf } from "../common/report-names.ts";
 
@@ -21,6 +22,8 @@ export interface CloneChange {
   /** The time allowed for each step. */
   readonly stepMs: Millis;
   say(line: string): void;
+  /** With `--dry-run`, prints what the command would do and returns true. The steps must then change nothing. */
+  isDryRun(effects: readonly string[], result?: DryRunResult): boolean;
   /** Rejects on a timeout or a signal. */
   until(goal: string, isReached: (report: StatusReport) => boolean): Promise<StatusReport>;
 }
@@ -29,23 +32,29 @@ export interface CloneChange {
 export async function changeClone(
   context: CliContext,
   name: string,
-  options: WaitOptions,
+  options: WaitOptions & DryRunOptions,
   steps: (change: CloneChange, report: StatusReport) => Promise<object>,
 ): Promise<ExitCode> {
   const stepMs = waitMs(options) ?? STEP_MS;
   return await withClient(context, async (client) => {
     const clone = managedClone(await currentStatus(client), name);
     const interruption = new Interruption();
+    let isShown = false;
     const change: CloneChange = {
       ...{ context, client, clone, stepMs },
       say: (line) => {
         if (!context.json) context.out(`${line}\n`);
       },
+      isDryRun: (effects, result) => {
+        isShown = options.dryRun === true;
+        if (isShown) showDryRun(context, effects, { resource: clone, ...result });
+        return isShown;
+      },
       until: (goal, isReached) => interruption.during(settleUntil(client, stepMs, goal, isReached)),
     };
     try {
       const result = await steps(change, await change.until("the cluster is idle", () => true));
-      if (context.json) printJson(context, { resource: clone, ...result });
+      if (context.json && !isShown) printJson(context, { resource: clone, ...result });
       return EXIT.ok;
     } finally {
       interruption.end();

@@ -4,6 +4,7 @@ import type { ResourceReport } from "../../model/reports/status-report.ts";
 import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showDryRun } from "../common/dry-run.ts";
 import { currentStatus } from "../common/override-change.ts";
 import { waitMs } from "../common/program-options.ts";
 import { knownNode, knownRows } from "../common/report-names.ts";
@@ -31,6 +32,11 @@ export async function confirmStopped(
         `${target} is not waiting for a confirmation${only === undefined ? "" : ` on ${only}`}`,
         rows.find(({ blocked }) => blocked)?.blocked?.command ?? "see `paceline status`",
       );
+    }
+    if (options.dryRun) {
+      const nodes = blocksIn(rows).flatMap(({ id, node }) => (ids.includes(id) ? node : []));
+      const effect = `${target} counts as stopped on ${[...new Set(nodes)].join(", ")}, and may start again`;
+      return showDryRun(context, [effect]);
     }
     const author = authorOf(context);
     const { confirmed } = await client.request({ method: "confirm-stopped", ids, author });

@@ -4,6 +4,7 @@ import type { ResourceReport, StatusReport } from "../../model/reports/status-re
 import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showDryRun } from "../common/dry-run.ts";
 import { waitMs } from "../common/program-options.ts";
 import { knownNode, knownRows } from "../common/report-names.ts";
 import { verifyStarted } from "../common/resource-verdicts.ts";
@@ -20,13 +21,13 @@ export async function failResource(
     const status = await client.request({ method: "status" });
     const only = options.node === undefined ? undefined : knownNode(status, options.node);
     const { resource, node } = theInstance(status, target, only);
+    const effect = `${resource} counts as failed on ${node}: the cluster recovers it as after a failed monitor`;
+    if (options.dryRun) return showDryRun(context, [effect], { resource, node });
     const why = options.reason === undefined ? {} : { reason: options.reason };
     const author = authorOf(context);
     const result = await client.request({ method: "fail", resource, node, author, ...why });
     if (!context.json) {
-      context.out(
-        `${resource} counts as failed on ${node}: the cluster recovers it as after a failed monitor\n`,
-      );
+      context.out(`${effect}\n`);
       const help = `to see the result: paceline history; to clear the failure: paceline resource cleanup ${resource}`;
       context.out(`${context.paint("cyan", `→ ${help}`)}\n`);
     }

@@ -5,7 +5,7 @@ import {
   commandGroup,
   type OptionSpec,
 } from "../common/command-maker.ts";
-import { MOVE, OVERRIDE, WAIT } from "../common/program-options.ts";
+import { DRY_RUN, OVERRIDE, REMOVAL, TEMPORARY, WAIT } from "../common/program-options.ts";
 import type { PlaceOptions } from "./resource-command.ts";
 
 const load = () => import("./resource-command.ts");
@@ -25,19 +25,19 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
     "migrate <resource> [node]",
     "move a resource to a node (default: away from its current node)",
     async (context, [id, node], options) => (await load()).migrate(context, id, node, options),
-    [ROLE, ...MOVE],
+    [ROLE, ...OVERRIDE],
   ).alias("move");
   add(
     "ban <resource> [node]",
     "keep a resource off a node (default: its current node)",
     async (context, [id, node], options) => (await load()).ban(context, id, node, options),
-    [ROLE, ...MOVE],
+    [ROLE, ...OVERRIDE],
   );
   add(
     "clear <resource>",
     "undo migrate and ban: the definition decides again",
     async (context, [id], options) => (await load()).clear(context, id, options),
-    [["--node <node>", "only the ban from this node"], WAIT],
+    [["--node <node>", "only the ban from this node"], ...REMOVAL],
   );
   add("stop <resource>", "stop, and keep stopped", async (context, [id], options) =>
     (await load()).stop(context, id, options),
@@ -62,13 +62,13 @@ export function addResourceCommands(program: Command, maker: CommandMaker): void
     "manage <resource>",
     "undo unmanage and maintenance",
     async (context, [id], options) => (await load()).manage(context, id, options),
-    [WAIT],
+    REMOVAL,
   );
   add(
     "cleanup [resource]",
     "forget failures, probe the real state, and try again",
     async (context, [id], options) => (await load()).cleanup(context, id, options),
-    [["--node <node>", "only on this node"], WAIT],
+    [["--node <node>", "only on this node"], ...REMOVAL],
   );
   addAgentVerbs(add);
 }
@@ -82,8 +82,8 @@ function addStepwiseVerbs(resource: Command, maker: CommandMaker): void {
     async (context, [id = ""], options) =>
       options.rolling === true
         ? (await import("./rolling-restart.ts")).rollingRestart(context, id, options)
-        : (await load()).restart(context, id, options),
-    [["--rolling", "restart a clone one node at a time, replicas first"], WAIT],
+        : (await import("./restart-command.ts")).restart(context, id, options),
+    [["--rolling", "restart a clone one node at a time, replicas first"], WAIT, DRY_RUN],
   );
   maker.add<PlaceOptions>(
     resource,
@@ -91,7 +91,7 @@ function addStepwiseVerbs(resource: Command, maker: CommandMaker): void {
     "make a replica the primary (default: the one with the least lag)",
     async (context, [id = "", node], options) =>
       (await import("./switchover-command.ts")).switchover(context, id, node, options),
-    [WAIT],
+    [WAIT, DRY_RUN],
   );
   maker.add<PlaceOptions & { readonly acceptLoss?: boolean }>(
     resource,
@@ -99,7 +99,7 @@ function addStepwiseVerbs(resource: Command, maker: CommandMaker): void {
     "replace a replica's data with a new copy of the primary's; the old data is set aside",
     async (context, [id = "", node = ""], options) =>
       (await import("./reinit-command.ts")).reinit(context, id, node, options),
-    [["--accept-loss", "even if that node has writes that no other has"], WAIT],
+    [["--accept-loss", "even if that node has writes that no other has"], WAIT, DRY_RUN],
   );
 }
 
@@ -121,7 +121,8 @@ function addAgentVerbs(add: Add): void {
     },
     [
       ["--operation <name>", "trace only this operation: start, stop, monitor …"],
-      ...OVERRIDE.slice(0, 2),
+      ...TEMPORARY,
+      DRY_RUN,
     ],
   );
   add(
@@ -129,16 +130,19 @@ function addAgentVerbs(add: Add): void {
     "when status asks for it: confirm that nothing of a blocked resource runs",
     async (context, [id = ""], options) =>
       (await import("./confirm-stopped-command.ts")).confirmStopped(context, id, options),
-    [["--node <node>", "only on this node"], WAIT],
+    [["--node <node>", "only on this node"], WAIT, DRY_RUN],
   );
   add(
     "choose-data <resource> <node>",
     "when status asks for it: continue a database with the data on this node",
     async (context, [id = "", node = ""], options) => {
       const { chooseData } = await import("./choose-data-command.ts");
-      return await chooseData(context, id, node, "acceptLoss" in options);
+      return await chooseData(context, id, node, {
+        ...options,
+        acceptLoss: "acceptLoss" in options,
+      });
     },
-    [["--accept-loss", "even if that node lacks confirmed writes"]],
+    [["--accept-loss", "even if that node lacks confirmed writes"], DRY_RUN],
   );
   add(
     "fail <resource>",
@@ -151,6 +155,7 @@ function addAgentVerbs(add: Add): void {
       ["--node <node>", "the node of the instance, if several are running"],
       ["--reason <text>", "the reason, which is shown with the failure"],
       WAIT,
+      DRY_RUN,
     ],
   );
 }

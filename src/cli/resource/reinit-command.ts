@@ -20,6 +20,8 @@ export async function reinit(
     const { client, clone, until, say } = change;
     const node = knownNode(report, nodeName);
     const attribute = `paceline-chosen-${replicaOn(report, clone, node)}`;
+    const effect = `${node} has a new copy of the primary's data, and its old data is set aside`;
+    if (change.isDryRun([effect], { node })) return {};
     const request = { method: "attribute", scope: "transient", node, name: attribute } as const;
     const value = options.acceptLoss ? "reinit accept-loss" : "reinit";
     const answerIn = (now: StatusReport): string => attributesOf(now, node)[attribute] ?? "";

@@ -1,17 +1,19 @@
 import type { ControlClient } from "../../io/control/control-client.ts";
-import type { Override, OverrideKind } from "../../model/cluster/cib.ts";
-import { overrideId } from "../../model/cluster/override-id.ts";
+import type { OverrideKind } from "../../model/cluster/cib.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { endBeforeCommit, planChange, reviewDestinations } from "../common/change-plan.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { reviewDestinations } from "../common/destination-review.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import {
+  changeOverrides,
+  commitChange,
   currentStatus,
   nothingToDo,
-  removeOverrides,
-  setOverride,
+  type OverrideSpec,
+  overrideFor,
+  type Verify,
 } from "../common/override-change.ts";
 import { reviewDemotion } from "../common/primary-moves.ts";
 import { type OverrideOptions, waitMs } from "../common/program-options.ts";
@@ -24,6 +26,7 @@ import {
   verifyStopped,
 } from "../common/resource-verdicts.ts";
 import { settleAndVerify } from "../common/settle.ts";
+import { contradicted, planMove } from "./move-review.ts";
 
 export interface PlaceOptions extends OverrideOptions {
   readonly role?: string;
@@ -42,21 +45,18 @@ export async function migrate(
   node: Id,
   options: PlaceOptions,
 ): Promise<ExitCode> {
-  if (node === undefined) return await ban(context, id, undefined, options);
   return await withReport(context, async (client, report) => {
-    const target = id ?? "";
-    const rows = knownRows(report, target);
-    const to = knownNode(report, node);
-    const role = roleOf(options);
-    reviewDemotion(
-      context,
-      report,
-      rows.filter(({ nodes }) => !nodes.includes(to)),
+    const spec: Placing =
+      node === undefined
+        ? { ...placing(report, "ban", id, undefined, options), purpose: "move" }
+        : placing(report, "migrate", id, node, options);
+    reviewLeaving(context, report, spec, options);
+    const move = overrideFor(context, spec, options);
+    const plan = await planMove(context, client, { report, move }, options);
+    return (
+      (await endBeforeCommit(context, plan, options, plan.stopped)) ??
+      (await commitChange(context, client, plan, options, verifyPlaced(spec)))
     );
-    const spec = { kind: "migrate", target, node: to, ...role } as const;
-    await reviewDestinations(context, client, report, spec, options);
-    await dropContradiction(context, client, report, { kind: "ban", target, node: to });
-    return await setOverride(context, client, spec, options, verifyOnNode(target, to, role.role));
   });
 }
 
@@ -67,27 +67,51 @@ export async function ban(
   options: PlaceOptions,
 ): Promise<ExitCode> {
   return await withReport(context, async (client, report) => {
-    const target = id ?? "";
-    const rows = knownRows(report, target);
-    const role = roleOf(options);
-    const from =
-      node === undefined ? theNode(target, activeNodes(rows, role.role)) : knownNode(report, node);
-    reviewDemotion(
-      context,
-      report,
-      rows.filter(({ nodes }) => nodes.includes(from)),
-    );
-    const spec = { kind: "ban", target, node: from, ...role } as const;
-    await reviewDestinations(context, client, report, spec, options);
-    await dropContradiction(context, client, report, { kind: "migrate", target, node: from });
-    return await setOverride(
-      context,
-      client,
-      spec,
-      options,
-      verifyOffNode(target, from, role.role),
+    const spec = placing(report, "ban", id, node, options);
+    reviewLeaving(context, report, spec, options);
+    const override = overrideFor(context, spec, options);
+    const remove = contradicted(report, override);
+    const plan = await planChange(client, report, { override, remove });
+    reviewDestinations(context, plan, options);
+    return (
+      (await endBeforeCommit(context, plan, options)) ??
+      (await commitChange(context, client, plan, options, verifyPlaced(spec)))
     );
   });
+}
+
+type Placing = OverrideSpec & { readonly node: string };
+
+/** Checks the names of a move or a ban. The node defaults to the one on which the resource runs. */
+function placing(
+  report: StatusReport,
+  kind: "migrate" | "ban",
+  id: Id,
+  name: Id,
+  options: PlaceOptions,
+): Placing {
+  const target = id ?? "";
+  const rows = knownRows(report, target);
+  const role = roleOf(options);
+  const node =
+    name === undefined ? theNode(target, activeNodes(rows, role.role)) : knownNode(report, name);
+  return { kind, target, node, ...role };
+}
+
+function reviewLeaving(
+  context: CliContext,
+  report: StatusReport,
+  { kind, target, node }: Placing,
+  { force }: PlaceOptions,
+): void {
+  const leaving = rowsOf(report, target).filter(
+    ({ nodes }) => nodes.includes(node) === (kind === "ban"),
+  );
+  reviewDemotion(context, report, leaving, force ? "forced" : "checked");
+}
+
+function verifyPlaced({ kind, target, node, role }: Placing): Verify {
+  return (kind === "ban" ? verifyOffNode : verifyOnNode)(target, node, role);
 }
 
 /** Removes migrate and ban overrides. */
@@ -101,7 +125,7 @@ export async function clear(context: CliContext, id: Id, options: PlaceOptions):
     );
     if (found.length > 0) {
       const verify = verifyHealthy("nothing is left to do", id);
-      return await removeOverrides(context, client, found, options, verify);
+      return await changeOverrides(context, client, { report, remove: found, verify }, options);
     }
     knownRows(report, id ?? "");
     return nothingToDo(context, `${id} is neither moved nor banned by hand: nothing to clear`);
@@ -119,14 +143,15 @@ export async function stop(
       (each) => each.kind === "start" && each.target === target,
     );
     if (started.length > 0 && !isDefined(report, target)) {
-      return await removeOverrides(context, client, started, {});
+      return await changeOverrides(context, client, { report, remove: started }, options);
     }
-    knownRows(report, target);
-    if (started.length > 0) {
-      await client.request({ method: "override-remove", ids: started.map((each) => each.id) });
-    }
-    const spec = { kind: "stop", target } as const;
-    return await setOverride(context, client, spec, options, verifyStopped(target));
+    const rows = knownRows(report, target);
+    const override = overrideFor(context, { kind: "stop", target }, options);
+    const plan = await planChange(client, report, { override, remove: started });
+    return (
+      (await endBeforeCommit(context, plan, options, rows)) ??
+      (await commitChange(context, client, plan, options, verifyStopped(target)))
+    );
   });
 }
 
@@ -143,11 +168,12 @@ export async function start(
     const stops = report.overrides.filter((each) => each.kind === "stop");
     const own = stops.filter((each) => each.target === target);
     if (own.length > 0 && !isDefined(report, target)) {
-      return await removeOverrides(context, client, own, {});
+      return await changeOverrides(context, client, { report, remove: own }, options);
     }
     const rows = knownRows(report, target);
     const verify = verifyStarted(target);
-    if (own.length > 0) return await removeOverrides(context, client, own, options, verify);
+    if (own.length > 0)
+      return await changeOverrides(context, client, { report, remove: own, verify }, options);
     const above = stops.find((each) =>
       rows.every((row) => [row.group, row.clone].includes(each.target)),
     );
@@ -158,52 +184,14 @@ export async function start(
     const all = report.warnings.find(({ code }) => code === "ALL_STOPPED");
     if (all !== undefined) throw new CliError("NOT_REACHED", all.message, all.hint ?? undefined);
     if (rows.some((row) => row.targetRole === "Stopped")) {
-      return await setOverride(context, client, { kind: "start", target }, options, verify);
+      const override = overrideFor(context, { kind: "start", target }, options);
+      return await changeOverrides(context, client, { report, override, verify }, options);
     }
     const verdict = verify(report);
     if (verdict instanceof CliError) throw verdict;
     return nothingToDo(context, `${target} is not stopped: ${verdict}`);
   });
 }
-
-/** Stops and starts a resource. The stop override expires in case this command is killed. */
-export async function restart(
-  context: CliContext,
-  id: Id,
-  options: OverrideOptions,
-): Promise<ExitCode> {
-  const timeoutMs = waitMs(options) ?? RESTART_WAIT_MS;
-  return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
-    const target = id ?? "";
-    const rows = knownRows(report, target);
-    if (rows.some((row) => !row.managed)) {
-      const why = `${target} is unmanaged: it would not be stopped`;
-      throw new CliError("UNMANAGED", why, `paceline explain ${target} shows why`);
-    }
-    const stopOptions = { reason: "restart", expires: timeoutMs * 2, wait: timeoutMs };
-    const quiet = { ...context, json: false, out: () => undefined };
-    const spec = { kind: "stop", target } as const;
-    const stopId = overrideId("stop", target, undefined);
-    try {
-      await setOverride(quiet, client, spec, stopOptions, verifyStopped(target));
-    } catch (error) {
-      // The resource is meant to run, so a stop that failed now must not take effect later.
-      await client.request({ method: "override-remove", ids: [stopId] }).catch(() => {
-        const until = `the stop expires in ${timeoutMs / 500} s`;
-        context.err(`${target} may stay stopped (${until}): paceline resource start ${target}\n`);
-      });
-      throw error;
-    }
-    if (!context.json) context.out(`${target} is stopped\n`);
-    const now = await client.request({ method: "status" });
-    const own = now.overrides.filter((each) => each.id === stopId);
-    const startOptions = { wait: timeoutMs };
-    return await removeOverrides(context, client, own, startOptions, verifyStarted(target));
-  });
-}
-
-const RESTART_WAIT_MS = 120_000;
 
 export async function unmanage(
   context: CliContext,
@@ -233,7 +221,7 @@ export async function manage(
     );
     if (found.length > 0) {
       const verify = verifyHealthy("nothing is left to do", id);
-      return await removeOverrides(context, client, found, options, verify);
+      return await changeOverrides(context, client, { report, remove: found, verify }, options);
     }
     const rows = knownRows(report, id ?? "");
     if (rows.every((row) => row.managed)) return nothingToDo(context, `${id} is managed`);
@@ -255,6 +243,9 @@ export async function cleanup(
     if (id !== undefined) knownRows(report, id);
     const node = options.node === undefined ? {} : { node: knownNode(report, options.node) };
     const resource = id === undefined ? {} : { resource: id };
+    const plan = await planChange(client, report, { cleanup: { ...resource, ...node } });
+    const ended = await endBeforeCommit(context, plan, options);
+    if (ended !== undefined) return ended;
     const result = await client.request({ method: "cleanup", ...resource, ...node });
     // A partition without quorum may clean up its own nodes, but knows nothing of the others.
     if (result.cleaned.length === 0) await currentStatus(client);
@@ -283,7 +274,8 @@ async function setFor(
 ): Promise<ExitCode> {
   return await withReport(context, async (client, report) => {
     knownRows(report, id ?? "");
-    return await setOverride(context, client, { kind, target: id ?? "" }, options);
+    const override = overrideFor(context, { kind, target: id ?? "" }, options);
+    return await changeOverrides(context, client, { report, override }, options);
   });
 }
 
@@ -297,23 +289,6 @@ async function withReport(
   use: (client: ControlClient, report: StatusReport) => Promise<ExitCode>,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => use(client, await currentStatus(client)));
-}
-
-/**
- * A ban and a move for the same node conflict. Removes the older one so that the newer one wins.
- */
-async function dropContradiction(
-  context: CliContext,
-  client: ControlClient,
-  report: StatusReport,
-  { kind, target, node }: Required<Pick<Override, "kind" | "target" | "node">>,
-): Promise<void> {
-  const found = report.overrides.filter(
-    (each) => each.kind === kind && each.target === target && each.node === node,
-  );
-  if (found.length === 0) return;
-  await client.request({ method: "override-remove", ids: found.map((each) => each.id) });
-  if (!context.json) context.out(`the earlier ${kind} of ${target} (${node}) is undone\n`);
 }
 
 function roleOf(options: PlaceOptions): { readonly role?: string } {

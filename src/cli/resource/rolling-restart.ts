@@ -24,7 +24,12 @@ export async function rollingRestart(
     const promoted = primaries(before, clone).length;
     // Fails before the first restart if the switchover would be refused.
     reviewDemotion(context, before, rowsOf(before, clone));
-    if (promoted === 1) await chooseSuccessor(change, before);
+    const successor = promoted === 1 ? await chooseSuccessor(change, before) : undefined;
+    const effects = [
+      `${clone} has been restarted on ${nodes.join(", ")}, one node at a time`,
+      ...(successor === undefined ? [] : [`its primary is restarted last, after a switchover`]),
+    ];
+    if (change.isDryRun(effects, { nodes })) return {};
     const isRedundant = (now: StatusReport) =>
       primaries(now, clone).length >= promoted &&
       (promoted !== 1 || nodes.some((node) => isPromotableOn(now, clone, node)));

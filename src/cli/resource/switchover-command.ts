@@ -4,6 +4,7 @@ import { replicationNotes } from "../../views/status/replication-text.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
+import { stoppedBy } from "../common/expected-outcome.ts";
 import { type OverrideSpec, overrideFor } from "../common/override-change.ts";
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { WaitOptions } from "../common/program-options.ts";
@@ -11,7 +12,6 @@ import { isInService, isPromotableOn, refuseLockOut, rowsOn } from "../common/re
 import { activeNodes, knownNode, rowsOf } from "../common/report-names.ts";
 import { verifyOnNode } from "../common/resource-verdicts.ts";
 import { withOverrides } from "../common/temporary-overrides.ts";
-import { lostBy } from "../drill/drill-target.ts";
 import { type CloneChange, changeClone } from "./clone-change.ts";
 
 /** `paceline resource switchover RESOURCE [NODE]`. */
@@ -34,6 +34,10 @@ export async function switchover(
     }
     reviewDemotion(context, report, rowsOf(report, clone));
     const to = await chooseSuccessor(change, report, node);
+    const override = overrideFor(context, promotionOn(clone, to), {});
+    const { changes } = await change.client.request({ method: "what-if", override });
+    const effect = `${clone} is promoted on ${to}, and ${from} is a replica`;
+    if (change.isDryRun([effect], { from, to, changes })) return {};
     const serving = activeNodes(rowsOf(report, clone)).filter((each) =>
       isInService(report, clone, each),
     );
@@ -93,7 +97,7 @@ export async function chooseSuccessor(
     }
     const override = overrideFor(context, promotionOn(clone, node), {});
     const { changes } = await client.request({ method: "what-if", override });
-    const lost = lostBy(report, changes);
+    const lost = stoppedBy(report, changes).map(({ resource }) => resource);
     const unready = findUnreadyMove(report, changes);
     if (unready !== undefined) reasons.push(`${unready.message} (${unready.hint})`);
     else if (lost.length > 0) reasons.push(`${lost.join(", ")} cannot move to ${node}`);

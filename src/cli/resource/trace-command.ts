@@ -14,6 +14,7 @@ import { plain } from "../../views/format/paint.ts";
 import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showDryRun } from "../common/dry-run.ts";
 import { currentStatus } from "../common/override-change.ts";
 import type { OverrideOptions } from "../common/program-options.ts";
 import { rowsOf, unknownResource } from "../common/report-names.ts";
@@ -53,6 +54,10 @@ export async function traceResource(
     const folders =
       directory === undefined ? [] : names.map((name) => join(directory, traceFolder(name)));
     const traces = state === "on" ? names.map((name) => traceOf(context, name, options)) : [];
+    if (options.dryRun) {
+      const effects = state === "on" ? traces.map(traceWords) : [`${target} is not traced`];
+      return showDryRun(context, effects, { resources: names, state, traces });
+    }
     for (const trace of traces) await keep(client, trace.resource, writeTrace(trace));
     if (state === "off") for (const name of names) await keep(client, name, undefined);
     if (context.json) {

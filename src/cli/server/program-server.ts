@@ -1,6 +1,12 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import { OVERRIDE, type OverrideOptions } from "../common/program-options.ts";
+import {
+  DRY_RUN,
+  type DryRunOptions,
+  type OverrideOptions,
+  PLAN,
+  TEMPORARY,
+} from "../common/program-options.ts";
 
 const load = () => import("./server-command.ts");
 
@@ -26,13 +32,14 @@ export function addServerCommands(program: Command, maker: CommandMaker): void {
       description,
       async (context, [name = ""], options) =>
         (await load()).takeOutServer(context, kind, name, options),
-      OVERRIDE.filter(([flags]) => !flags.startsWith("--wait")),
+      [...TEMPORARY, ...PLAN],
     );
   }
-  maker.add(
+  maker.add<DryRunOptions>(
     server,
     "enable <server>",
     "send connections to a server again after drain or disable",
-    async (context, [name = ""]) => (await load()).enableServer(context, name),
+    async (context, [name = ""], options) => (await load()).enableServer(context, name, options),
+    [DRY_RUN],
   );
 }

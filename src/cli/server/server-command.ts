@@ -4,15 +4,22 @@ import { isServerOverride, type ServerOverrideKind } from "../../model/cluster/c
 import { serverId } from "../../model/definition/service-definition.ts";
 import type { ServerReport, ServiceReport } from "../../model/reports/service-report.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
+import { endedOverrideWords } from "../../model/text/override-words.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
 import { overrideText } from "../../views/status/failures-and-overrides.ts";
 import { serviceRows } from "../../views/status/service-view.ts";
-import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
+import { type CliContext, confirm, printJson, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
-import { currentStatus, nothingToDo, overrideFor } from "../common/override-change.ts";
-import type { OverrideOptions } from "../common/program-options.ts";
+import { showDryRun } from "../common/dry-run.ts";
+import {
+  currentStatus,
+  nothingToDo,
+  overrideFor,
+  removeOverrides,
+} from "../common/override-change.ts";
+import type { DryRunOptions, OverrideOptions } from "../common/program-options.ts";
 
 /** `paceline server list`. */
 export async function listServers(context: CliContext): Promise<ExitCode> {
@@ -36,10 +43,27 @@ export async function takeOutServer(
   return await withClient(context, async (client) => {
     const report = await client.request({ method: "status" });
     const found = knownServers(report, name);
+    const wanted = found.map(({ target }) => overrideFor(context, { kind, target }, options));
+    const shortages = found.flatMap(({ service, server }) => shortageOf(service, server) ?? []);
+    if (options.dryRun) {
+      const effects = wanted.map((each) => overrideText({ ...each, at: 0 }));
+      return showDryRun(context, [...effects, ...shortages], { overrides: wanted });
+    }
+    const mayAsk = shortages.length > 0 && context.interactive && !options.force;
+    if (
+      mayAsk &&
+      !(await confirm(
+        context,
+        `Without that server, ${shortages.join(", and ")}. Continue?`,
+        false,
+      ))
+    ) {
+      context.err("nothing was done\n");
+      return EXIT.failed;
+    }
     // Sent together, so that the cluster commits and applies them in few steps.
     const overrides = await Promise.all(
-      found.map(async ({ target }) => {
-        const override = overrideFor(context, { kind, target }, options);
+      wanted.map(async (override) => {
         return (await client.request({ method: "override-set", override }, { timeoutMs: 60_000 }))
           .override;
       }),
@@ -53,27 +77,29 @@ export async function takeOutServer(
       const until = expires === undefined ? "" : ` ${untilText(expires, context.now())}`;
       context.out(`${overrideText(override)}${until}\n`);
     }
-    for (const { service, server } of found) tellShortage(context, service, server);
+    for (const text of shortages) context.out(`${context.paint("red", text)}\n`);
     const removal = `paceline server enable ${plain(name)}`;
     context.out(`${context.paint("cyan", `→ to undo it: ${removal}`)}\n`);
     return EXIT.ok;
   });
 }
 
-/** Warns if taking this server out leaves the service with too few. */
-function tellShortage(
-  { out, paint }: CliContext,
+/** A warning, if taking this server out leaves the service with too few. */
+function shortageOf(
   { name, working, quorum, servers }: ServiceReport,
   { state }: ServerReport,
-): void {
+): string | undefined {
   const left = working - (state === "up" || state === "suspected" ? 1 : 0);
-  if (left >= quorum) return;
-  const text = `${plain(name)} has ${left} of ${servers.length} servers left, but needs ${quorum}`;
-  out(`${paint("red", text)}\n`);
+  if (left >= quorum) return undefined;
+  return `${plain(name)} has ${left} of ${servers.length} servers left, but needs ${quorum}`;
 }
 
 /** `paceline server enable NAME`. */
-export async function enableServer(context: CliContext, name: string): Promise<ExitCode> {
+export async function enableServer(
+  context: CliContext,
+  name: string,
+  options: DryRunOptions,
+): Promise<ExitCode> {
   return await withClient(context, async (client) => {
     const report = await currentStatus(client);
     const taken = report.overrides.filter(({ kind }) => isServerOverride(kind));
@@ -86,10 +112,12 @@ export async function enableServer(context: CliContext, name: string): Promise<E
       knownServers(report, name);
       return nothingToDo(context, `${name} is neither drained nor disabled`);
     }
-    const ids = meant.map(({ id }) => id);
-    const result = await client.request({ method: "override-remove", ids });
+    if (options.dryRun)
+      return showDryRun(context, meant.map(endedOverrideWords), {
+        removed: meant.map(({ id }) => id),
+      });
+    const result = await removeOverrides(context, client, meant);
     if (context.json) printJson(context, result);
-    else for (const each of meant) context.out(`undone: ${overrideText(each)}\n`);
     return EXIT.ok;
   });
 }

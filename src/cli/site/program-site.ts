@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import { MOVE, type OverrideOptions, WAIT } from "../common/program-options.ts";
+import { OVERRIDE, type OverrideOptions, REMOVAL } from "../common/program-options.ts";
 
 const load = () => import("./site-command.ts");
 
@@ -12,13 +12,13 @@ export function addSiteCommands(program: Command, maker: CommandMaker): void {
     "standby <site>",
     "move everything away from a site and keep it away; its nodes still vote",
     async (context, [name = ""], options) => (await load()).standbySite(context, name, options),
-    MOVE,
+    OVERRIDE,
   );
   maker.add<OverrideOptions>(
     site,
     "online <site>",
     "end the standby of a site",
     async (context, [name = ""], options) => (await load()).onlineSite(context, name, options),
-    [WAIT],
+    REMOVAL,
   );
 }

@@ -1,17 +1,13 @@
 import { nodesAt, siteTarget } from "../../model/definition/node-sites.ts";
+import { endBeforeCommit, planChange, reviewDestinations } from "../common/change-plan.ts";
 import { type CliContext, withClient } from "../common/cli-context.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { reviewDestinations } from "../common/destination-review.ts";
 import { verifySiteEmpty } from "../common/node-verdicts.ts";
-import {
-  currentStatus,
-  nothingToDo,
-  removeOverrides,
-  setOverride,
-} from "../common/override-change.ts";
+import { commitChange, currentStatus, overrideFor } from "../common/override-change.ts";
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { OverrideOptions } from "../common/program-options.ts";
 import { knownSite } from "../common/report-names.ts";
+import { returnNodes } from "../common/returning-nodes.ts";
 
 export async function standbySite(
   context: CliContext,
@@ -19,7 +15,7 @@ export async function standbySite(
   options: OverrideOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
+    const report = await currentStatus(client);
     const site = knownSite(report.nodes, name);
     const nodes = nodesAt(report.nodes, site);
     const leaving = report.resources.filter((row) =>
@@ -27,8 +23,14 @@ export async function standbySite(
     );
     reviewDemotion(context, report, leaving, "forced");
     const spec = { kind: "standby", target: siteTarget(site) } as const;
-    await reviewDestinations(context, client, report, spec, options);
-    return await setOverride(context, client, spec, options, verifySiteEmpty(site));
+    const plan = await planChange(client, report, {
+      override: overrideFor(context, spec, options),
+    });
+    reviewDestinations(context, plan, options);
+    return (
+      (await endBeforeCommit(context, plan, options)) ??
+      (await commitChange(context, client, plan, options, verifySiteEmpty(site)))
+    );
   });
 }
 
@@ -38,7 +40,8 @@ export async function onlineSite(
   options: OverrideOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const { nodes, overrides } = await currentStatus(client);
+    const report = await currentStatus(client);
+    const { nodes, overrides } = report;
     const standbys = overrides.filter(({ kind }) => kind === "standby");
     // An override remains after its site is removed from the definition.
     const found = standbys.filter(({ target }) => target === siteTarget(name));
@@ -47,7 +50,12 @@ export async function onlineSite(
       context.err(
         `${target} has a standby of its own; to end it: paceline node online ${target}\n`,
       );
-    if (found.length > 0) return await removeOverrides(context, client, found, options);
-    return nothingToDo(context, `site ${name} is not in standby: nothing to end`);
+    const unset = `site ${name} is not in standby`;
+    return await returnNodes(
+      context,
+      client,
+      { report, nodes: nodesAt(nodes, name), remove: found, unset },
+      options,
+    );
   });
 }

@@ -5,6 +5,7 @@ import { SIMULATED } from "../simulate/program-simulate.ts";
 import type { ExplainOptions } from "./explain-command.ts";
 import type { ReportOptions } from "./report-command.ts";
 import type { StatusOptions } from "./status-command.ts";
+import type { WaitCommandOptions } from "./wait-command.ts";
 
 /** Adds the read-only commands: status, explain, history, report and wait. */
 export function addStatusCommands(program: Command, maker: CommandMaker): void {
@@ -48,12 +49,15 @@ export function addStatusCommands(program: Command, maker: CommandMaker): void {
       ["--bundle <file>", "write a .tar.gz to send to support, with secrets masked"],
     ],
   );
-  maker.add<{ check?: boolean }>(
+  maker.add<WaitCommandOptions>(
     program,
     "wait [timeout]",
     "wait until the cluster has settled (default timeout: 60s)",
-    async (context, [timeout], { check }) =>
-      (await import("./wait-command.ts")).waitCommand(context, timeout, check),
-    [["--check", "fail if something that should run does not"]],
+    async (context, [timeout], options) =>
+      (await import("./wait-command.ts")).waitCommand(context, timeout, options),
+    [
+      ["--check", "fail if something that should run does not"],
+      ["--redundant", "also wait until every node and replica is back, as between two reboots"],
+    ],
   );
 }

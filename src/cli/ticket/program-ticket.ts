@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import { WAIT, YES } from "../common/program-options.ts";
+import { DRY_RUN, WAIT, YES } from "../common/program-options.ts";
 import type { TicketOptions } from "./ticket-command.ts";
 
 const load = () => import("./ticket-command.ts");
@@ -32,7 +32,7 @@ export function addTicketCommands(program: Command, maker: CommandMaker): void {
       description,
       async (context, [name], options) =>
         (await load()).changeTicket(context, action, name ?? "", options),
-      [YES, WAIT],
+      [YES, WAIT, DRY_RUN],
     );
   }
 }

@@ -1,5 +1,4 @@
 import type { TicketAction, TicketReport } from "../../model/reports/control.ts";
-import { changesView } from "../../views/explain/changes-view.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
 import { ticketRows } from "../../views/status/ticket-rows.ts";
@@ -11,10 +10,16 @@ import {
   withClient,
 } from "../common/cli-context.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showChanges, showDryRun } from "../common/dry-run.ts";
 import { PlannedWait } from "../common/planned-wait.ts";
-import { type WaitOptions, waitMs, type YesOptions } from "../common/program-options.ts";
+import {
+  type DryRunOptions,
+  type WaitOptions,
+  waitMs,
+  type YesOptions,
+} from "../common/program-options.ts";
 
-export type TicketOptions = YesOptions & WaitOptions;
+export type TicketOptions = YesOptions & WaitOptions & DryRunOptions;
 
 /** `paceline ticket list`. */
 export async function listTickets(context: CliContext): Promise<ExitCode> {
@@ -42,6 +47,7 @@ export async function changeTicket(
   return await withClient(context, async (client) => {
     const request = { method: "ticket", action, ticket, author: authorOf(context) } as const;
     const plan = await client.request({ ...request, dryRun: true });
+    if (options.dryRun) return showDryRun(context, [ticketText(plan)], { ...plan });
     if (!plan.unchanged && !(await confirmChange(context, action, plan, options))) {
       context.err("nothing was changed\n");
       return EXIT.failed;
@@ -76,17 +82,18 @@ async function confirmChange(
     : fenced.length > 0
       ? `This cuts the power of ${plain(fenced.join(", "))} at once (loss-policy: fence). Continue?`
       : "Continue?";
-  if (context.interactive) {
-    for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
-  }
+  if (context.interactive) showChanges(context.out, context.paint, changes);
   return await confirmOrThrow(context, question, false);
 }
 
-function say(context: CliContext, { ticket, unchanged, changes }: TicketReport): void {
+function ticketText({ ticket, unchanged }: TicketReport): string {
   const state = ticket.granted ? "granted" : "not granted";
   const already = unchanged ? " already" : "";
   const standby = ticket.standby ? ", in standby" : "";
-  context.out(`ticket ${plain(ticket.id)} is${already} ${state}${standby}\n`);
-  if (unchanged) return;
-  for (const line of changesView(changes, context.paint)) context.out(`${line}\n`);
+  return `ticket ${plain(ticket.id)} is${already} ${state}${standby}`;
+}
+
+function say(context: CliContext, report: TicketReport): void {
+  context.out(`${ticketText(report)}\n`);
+  if (!report.unchanged) showChanges(context.out, context.paint, report.changes);
 }

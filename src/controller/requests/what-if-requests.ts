@@ -9,6 +9,7 @@ import type {
   WhatIfReport,
   WhatIfRequest,
 } from "../../model/reports/control.ts";
+import { explainReport } from "../../model/reports/explain-report.ts";
 import type { Plan, PlanAction } from "../../model/reports/plan.ts";
 import { planDuration } from "../../policy/outcome/plan-duration.ts";
 import { quickness } from "../../policy/quick-resources.ts";
@@ -52,7 +53,12 @@ export function whatIfForecast(
     const given = attribute === undefined ? world.status : withAttribute(world.status, attribute);
     const status =
       cleanup === undefined ? given : cleanedUp(activeDefinition, coordinator, given, cleanup);
-    if (lost === undefined) return report(yield { policy, status }, isQuorate(node));
+    if (lost === undefined) {
+      const moved = override?.node === undefined ? undefined : override.target;
+      const plan = yield { policy, status, explain: moved !== undefined };
+      const placements = moved === undefined ? undefined : explainReport(plan, moved)?.placements;
+      return { ...report(plan, isQuorate(node)), ...(placements && { placements }) };
+    }
     const { plan, scenario, nodeLoss } = yield* forecastLoss(
       { ...world, policy, status },
       { lost: [lost] },

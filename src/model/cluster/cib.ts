@@ -92,6 +92,11 @@ export interface Override {
   readonly reason?: string;
   readonly at: WallTime;
   readonly expires?: WallTime;
+  /**
+   * `drain`: a standby whose node may be switched off at any time. `move`: a ban that only served to move the resource,
+   * and that a later move may replace. Release 0.4 stores this field, and ignores it.
+   */
+  readonly purpose?: "drain" | "move";
 }
 
 export interface FencingRecord {

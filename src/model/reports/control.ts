@@ -230,6 +230,8 @@ export interface WhatIfReport {
   readonly nodeLoss?: NodeLoss;
   /** The resulting moves, starts and stops. */
   readonly changes: readonly SummaryRow[];
+  /** For a move or a ban: the scores of its resource. Absent from an older DC. */
+  readonly placements?: readonly Placement[];
   /** Moves that `failback: after` would cause later, if any. */
   readonly later?: readonly LaterMove[];
   /** False if the nodes that are left would have no quorum. */

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { StatusReport } from "../../../src/model/reports/status-report.ts";
 import type { LabNode } from "../../../src/tools/lab/lab-node.ts";
-import { type Site, type Steps, waitFor } from "../../operator/site.ts";
+import { type CliResult, type CommandSite, type Steps, waitFor } from "../../operator/site.ts";
 import { apart, blockPort } from "../../support/lab-switch.ts";
 import { ARBITER } from "../drill-kinds.ts";
 import type { Machine } from "./lab-machine.ts";
@@ -14,7 +14,8 @@ const FRESH_MS = 500;
 const ASKS_FIRST = /^(config apply|fence (confirm|on|reboot)|node choose-state) /;
 
 /** A machine room as the truthful operator sees it. Commands go through the real CLI. */
-export class LabSite implements Site {
+export class LabSite implements CommandSite {
+  readonly lagMs = 2 * FRESH_MS;
   readonly names: readonly string[];
   readonly #room: MachineRoom;
   readonly #define: (revision: string) => string;
@@ -131,6 +132,12 @@ export class LabSite implements Site {
     const { code, stderr } = yield* this.resultOf(this.#machine(node).node.paceline(...args));
     this.note(`${node}: paceline ${command}: exit ${code} ${stderr.split("\n")[0]}`);
     return code === 0;
+  }
+
+  *cli(node: string, command: string): Steps<CliResult> {
+    const run = this.#machine(node).node.paceline(...command.split(" "));
+    const { code, stdout, stderr } = yield* this.resultOf(run);
+    return { exit: code, out: stdout, err: stderr };
   }
 
   close(): void {

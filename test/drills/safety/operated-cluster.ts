@@ -12,6 +12,7 @@ import {
   type OutageEvent,
 } from "../../operator/outage-events.ts";
 import type { Steps } from "../../operator/site.ts";
+import { SkepticalOperator } from "../../operator/skeptical-operator.ts";
 import { TruthfulOperator } from "../../operator/truthful-operator.ts";
 import { setup as buildEarlierReleases } from "../../support/released-build.ts";
 import type { DrilledCluster, DrilledRound, Served } from "../drill.ts";
@@ -25,12 +26,15 @@ import { hasOrders, safetyDefinition } from "./safety-definition.ts";
 /** The records keep every violation. Reading them during an outage only ends a failed run sooner. */
 const JUDGE_INTERVAL_MS = 10_000;
 
+const COMMANDS_PER_ROUND = 4;
+
 /** A cluster of real daemons that the truthful operator takes through one outage per round. */
 export class OperatedCluster implements DrilledCluster {
   readonly #kind: DrillKind;
   readonly #room: MachineRoom;
   readonly #site: LabSite;
   readonly #operator: TruthfulOperator;
+  readonly #commands: SkepticalOperator;
   readonly #orders = new OrderJudge();
   /** The agents append the beginning and the end of each operation to this file. */
   readonly #runsFile: string;
@@ -47,6 +51,7 @@ export class OperatedCluster implements DrilledCluster {
     this.#room = room;
     this.#site = new LabSite(room, (revision) => safetyDefinition(kind, directory, revision));
     this.#operator = new TruthfulOperator(this.#site, random);
+    this.#commands = new SkepticalOperator(this.#site, new SeededRandom(seed + 2 ** 30));
     this.#runsFile = join(directory, "runs");
     writeFileSync(this.#runsFile, "");
     for (const machine of room.machines) {
@@ -72,7 +77,12 @@ export class OperatedCluster implements DrilledCluster {
   rounds(count: number, random: Random): DrilledRound[] {
     return Array.from({ length: count }, () => {
       const events = drawOutage(this.#site.names, random, this.#kind.arbiter);
-      return { name: events.map(describeEvent).join(", "), play: () => this.play(events) };
+      const play = async (): Promise<Served> => {
+        const served = await this.play(events);
+        await this.runCommands(COMMANDS_PER_ROUND);
+        return served;
+      };
+      return { name: events.map(describeEvent).join(", "), play };
     });
   }
 
@@ -83,6 +93,12 @@ export class OperatedCluster implements DrilledCluster {
     const ended = Date.now();
     await this.#perform(this.#operator.restore());
     return { served: Date.now() - ended };
+  }
+
+  /** Compares what everyday commands report with what the machines did. Throws on a difference. */
+  async runCommands(count: number): Promise<void> {
+    await this.#perform(this.#commands.run(count));
+    await this.#perform(this.#operator.restore());
   }
 
   records(): Evidence {

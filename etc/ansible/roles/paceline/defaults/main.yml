@@ -10,5 +10,8 @@ paceline_key: ""
 # Must equal messaging.key-file in the definition.
 paceline_key_file: /etc/paceline/key
 
+# Whether an upgrade continues only while all nodes and replicas are in service.
+paceline_require_redundancy: true
+
 # How many seconds to wait for the cluster at each step.
 paceline_timeout: 120

@@ -1,0 +1,64 @@
+import { unserved } from "../../health/report-facts.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+
+/** An active instance of a primitive. */
+export interface Instance {
+  readonly resource: string;
+  readonly node: string;
+  readonly isPromoted: boolean;
+}
+
+/** The instances that would be active once the changes are made. */
+export function instancesAfter(report: StatusReport, changes: readonly SummaryRow[]): Instance[] {
+  const active = new Map<string, Instance>();
+  const add = (resource: string, node: string, isPromoted: boolean): void => {
+    active.set(`${resource} ${node}`, { resource, node, isPromoted });
+  };
+  for (const { resource, nodes, role } of report.resources)
+    for (const node of nodes) add(resource, node, role === "Promoted");
+  // A change that is blocked leaves its instance as it is.
+  const made = changes.flatMap((row) =>
+    row.resource === undefined || row.blocked ? [] : { ...row, id: resourceIdOf(row.resource) },
+  );
+  for (const { id, from } of made) active.delete(`${id} ${from}`);
+  for (const { id, action, from, to = from, toRole } of made) {
+    if (action === "stop" || to === undefined) continue;
+    add(id, to, toRole === "Promoted" && mayLead(report, id, to));
+  }
+  return [...active.values()];
+}
+
+/** A move outweighs the promotion score, so a plan may promote a replica that lacks data. */
+function mayLead({ resources }: StatusReport, primitive: string, node: string): boolean {
+  const { replication } =
+    resources.find(({ resource, nodes }) => resource === primitive && nodes.includes(node)) ?? {};
+  return (
+    replication === undefined ||
+    replication.canTakeOver ||
+    ["primary", "following"].includes(replication.state)
+  );
+}
+
+/** One row for each primitive that serves clients now. */
+export function servingRows(report: StatusReport): ResourceReport[] {
+  const down = unserved(report.resources, report);
+  const rows = report.resources.filter(
+    ({ resource, orphan, targetRole }) =>
+      !orphan && targetRole !== "Stopped" && !down.includes(resource),
+  );
+  return [...new Map(rows.map((row) => [row.resource, row])).values()];
+}
+
+/** The serving primitives that would run nowhere after the changes, or lose their promoted instance. */
+export function stoppedBy(report: StatusReport, changes: readonly SummaryRow[]): ResourceReport[] {
+  const after = instancesAfter(report, changes);
+  const running = new Set(after.map(({ resource }) => resource));
+  const promoted = new Set(
+    after.flatMap(({ resource, isPromoted }) => (isPromoted ? resource : [])),
+  );
+  return servingRows(report).filter(({ resource, promotable, targetRole }) =>
+    promotable && targetRole !== "Unpromoted" ? !promoted.has(resource) : !running.has(resource),
+  );
+}

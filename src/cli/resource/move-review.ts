@@ -1,0 +1,142 @@
+import { withList } from "../../core/listed-text.ts";
+import type { ControlClient } from "../../io/control/control-client.ts";
+import type { Override } from "../../model/cluster/cib.ts";
+import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { awayWords, obstacleOf, obstacleText } from "../../model/text/obstacles.ts";
+import { overrideRemoval, overrideWords } from "../../model/text/override-words.ts";
+import { replicationNotes } from "../../views/status/replication-text.ts";
+import {
+  type ChangePlan,
+  outageWords,
+  planChange,
+  refuse,
+  reviewDestinations,
+} from "../common/change-plan.ts";
+import type { CliContext } from "../common/cli-context.ts";
+import { instancesAfter } from "../common/expected-outcome.ts";
+import type { PlanOptions } from "../common/program-options.ts";
+import { rowsOf } from "../common/report-names.ts";
+
+/** A `migrate` to its node, or a `ban` from the node on which the resource runs. */
+type Move = Omit<Override, "at">;
+
+/** A ban and a move for the same node conflict. The newer one replaces the older one. */
+export function contradicted(
+  { overrides }: StatusReport,
+  { kind, target, node }: Move,
+): Override[] {
+  const other = kind === "ban" ? "migrate" : "ban";
+  return overrides.filter(
+    (each) => each.kind === other && each.target === target && each.node === node,
+  );
+}
+
+/**
+ * Plans `resource migrate`. The bans of earlier moves are replaced if only they leave it no node. Throws if the
+ * resource would not move, or if another would stop.
+ */
+export async function planMove(
+  context: CliContext,
+  client: ControlClient,
+  { report, move }: { readonly report: StatusReport; readonly move: Move },
+  options: PlanOptions,
+): Promise<ChangePlan> {
+  const remove = contradicted(report, move);
+  const first = await planChange(client, report, { override: move, remove });
+  if (first.unknown !== undefined && !options.force) throw first.unknown;
+  const bans = report.overrides.filter(
+    ({ purpose, target, node }) =>
+      purpose === "move" && target === move.target && node !== move.node,
+  );
+  const second =
+    isCarriedOut(first, move) || move.kind !== "ban" || bans.length === 0
+      ? first
+      : await planChange(client, report, { override: move, remove: [...remove, ...bans] });
+  const plan = isCarriedOut(second, move) ? second : first;
+  reviewDestinations(context, plan, options);
+  if (!isCarriedOut(plan, move) && plan.unknown === undefined)
+    refuse(context, options, refusal(second, move));
+  return plan;
+}
+
+function isCarriedOut(plan: ChangePlan, move: Move): boolean {
+  return plan.stopped.length === 0 && staying(plan, move).length === 0;
+}
+
+/** The primitives that would not end up where the move asks. One that is meant to be stopped moves when it starts. */
+function staying(
+  { report, changes }: ChangePlan,
+  { kind, target, node, role }: Move,
+): ResourceReport[] {
+  const after = instancesAfter(report, changes).filter(
+    ({ isPromoted }) => role === undefined || isPromoted === (role === "Promoted"),
+  );
+  const wanted = rowsOf(report, target).filter(({ targetRole }) => targetRole !== "Stopped");
+  const isThere = ({ resource }: ResourceReport): boolean =>
+    after.some((each) => each.resource === resource && each.node === node);
+  if (kind === "ban") return wanted.filter(isThere);
+  // A group moves even if its last members cannot start.
+  return wanted.some(isThere) ? [] : wanted;
+}
+
+function refusal(plan: ChangePlan, move: Move): { code: string; message: string; hint: string } {
+  const { report, stopped } = plan;
+  const { kind, target, node = "" } = move;
+  const rows = rowsOf(report, target);
+  const isOwn = ({ resource }: ResourceReport) => rows.some((row) => row.resource === resource);
+  const others = report.nodes.filter(({ name, role }) => name !== node && role !== "witness");
+  const candidates = kind === "migrate" ? [node] : others.map(({ name }) => name);
+  const [first] = stopped;
+  if (first !== undefined && !stopped.some(isOwn) && staying(plan, move).length === 0) {
+    const message = `if ${target} moved, ${outageWords(stopped)}`;
+    const hint = `see why: paceline explain ${first.resource}; to move it anyway, add --force`;
+    return { code: "NO_SUCCESSOR", message, hint };
+  }
+  const headline =
+    kind === "migrate" ? `${target} cannot move to ${node}` : `no other node can run ${target}`;
+  const fixed = rows.find(({ managed, blocked }) => !managed || blocked !== null);
+  const reasons =
+    fixed === undefined
+      ? candidates.flatMap((each) => obstaclesOn(plan, rows, each))
+      : [`${fixed.resource} is ${fixed.managed ? "blocked" : "unmanaged or in maintenance"}`];
+  const isObstacle = (each: Override): boolean =>
+    each.kind === "standby"
+      ? candidates.includes(each.target)
+      : each.kind === "ban" &&
+        each.target === target &&
+        !plan.remove?.includes(each) &&
+        candidates.includes(each.node ?? "");
+  const override = report.overrides.find((each) =>
+    fixed === undefined
+      ? isObstacle(each)
+      : ["unmanage", "maintenance"].includes(each.kind) && each.target === target,
+  );
+  const hint =
+    override === undefined
+      ? (fixed?.blocked?.command ??
+        `paceline explain ${[target, ...(kind === "migrate" ? [node] : [])].join(" ")}`)
+      : `if you want to end that (${overrideWords(override)}): ${overrideRemoval(override, report)}`;
+  return { code: "NO_SUCCESSOR", message: withList(headline, [...new Set(reasons)]), hint };
+}
+
+/** Why the rows cannot run or be promoted on a node, as far as that is known. */
+function obstaclesOn(
+  { report, placements = [] }: ChangePlan,
+  rows: readonly ResourceReport[],
+  node: string,
+): string[] {
+  const stateOf = (name: string) => report.nodes.find((each) => each.name === name)?.state;
+  const away = awayWords(node, stateOf);
+  if (away !== undefined) return [`${node}: ${away}`];
+  const instance = rows.find(({ promotable, nodes }) => promotable && nodes.includes(node));
+  if (instance !== undefined) {
+    const notes = replicationNotes(instance).join(", ");
+    return [`${node}: its instance cannot be promoted${notes && ` (${notes})`}`];
+  }
+  const obstacles = placements
+    .filter(({ resource }) => rows.some((row) => row.resource === resourceIdOf(resource)))
+    .flatMap(({ scores }) => scores.filter((each) => each.node === node))
+    .flatMap((score) => obstacleOf(score, stateOf) ?? []);
+  return obstacles.slice(0, 1).map((each) => `${node}: ${obstacleText(each)}`);
+}
