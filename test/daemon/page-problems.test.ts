@@ -21,6 +21,7 @@ test("only a long headline is divided, and not within parentheses", () => {
     title: "web does not run",
     detail: reason,
   });
+  expect(shown(`web, db and ip failed, so ${reason}`).title).toBe("web, db and ip failed");
   expect(shown("web does not run: a ban").detail).toBe("");
   expect(shown(`web does not run (policy: ${reason})`).detail).toBe("");
 });

@@ -19,7 +19,7 @@ resources:
   vip: { agent: vip, params: { ip: 10.77.0.100/24 } }
   web: { agent: dummy }
   site: { group: [vip, web] }
-  api: { agent: dummy }
+  api: { agent: dummy, meta: { retry-failed: false } }
 constraints:
   location:
     - { resource: site, node: node1, score: 50 }

@@ -18,7 +18,10 @@ const TITLE_MAX = 60;
 
 export function shownProblem({ code, severity, text, help = "" }: Problem): ShownProblem {
   const { headline, items } = splitList(text);
-  const divided = headline.length > TITLE_MAX ? /^([^(]{12,}?)[:;] (.+)$/s.exec(headline) : null;
+  const divided =
+    headline.length > TITLE_MAX
+      ? /^([^(]{12,}?)(?:[:;] |, (?=so |and |but ))(.+)$/s.exec(headline)
+      : null;
   const [, title = headline, detail = ""] = divided ?? [];
   return { code, severity, title, detail, items, help: helpParts(help) };
 }
