@@ -1,3 +1,4 @@
+import { unreadyResources } from "../model/agents/agent-report.ts";
 import type { Override } from "../model/cluster/cib.ts";
 import { holdWords } from "../model/reports/hold-catalogue.ts";
 import type { NodeReport, ResourceReport, StatusReport } from "../model/reports/status-report.ts";
@@ -48,10 +49,15 @@ export function findShortfalls(report: StatusReport): Shortfall[] {
   const holds = (report.transition.holds ?? []).map((hold) => ({
     text: `the cluster waits for ${holdWords(hold) ?? hold.code}`,
   }));
+  const unready = report.nodes.flatMap(({ name: node, attributes }) =>
+    unreadyResources(Object.entries(attributes)).map((resource) => {
+      return { text: `${node} is not ready to take over ${resource}`, node, resource };
+    }),
+  );
   return [
     ...[...absent, ...members, ...overrides],
     ...problems.filter((each) => !absent.includes(each)),
-    ...[...laggingReplicas(report), ...holds],
+    ...[...laggingReplicas(report), ...unready, ...holds],
   ];
 }
 

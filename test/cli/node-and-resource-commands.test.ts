@@ -344,6 +344,22 @@ describe("resource", () => {
     expect(err).toMatch(/node2: its instance cannot be promoted \(.*cop/);
   });
 
+  test("stop --wait does not report a resource as stopped that an absent node may still run", async () => {
+    const nodes = [node("node1"), node("node2", { state: "offline", mayStillRun: ["db"] })];
+    daemon.statusLater = report({ nodes, resources: [resource("db", STOPPED)] });
+    const { exit, err } = await run("resource stop db --wait");
+    expect([exit, err]).toEqual([1, expect.stringContaining("db may still run on node2")]);
+  });
+
+  test("start --wait waits for a resource that is already starting", async () => {
+    daemon.status = report({ resources: [resource("db", STOPPED)] });
+    daemon.statusLater = report({ resources: [resource("db")] });
+    expect(await run("resource start db --wait")).toMatchObject({
+      exit: 0,
+      out: "db is not stopped: db runs on node1\n",
+    });
+  });
+
   test("cleanup says what was forgotten", async () => {
     daemon.answers.cleanup = { ok: true, result: { cleaned: [{ resource: "db", node: "node1" }] } };
     const { exit, out } = await run("resource cleanup db --node node1");

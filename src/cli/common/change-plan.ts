@@ -1,16 +1,15 @@
+import { outageWords, stoppedBy } from "../../health/expected-outcome.ts";
 import { findUnreadyMove } from "../../health/unready-moves.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Override } from "../../model/cluster/cib.ts";
 import type { ManualChange, WhatIfReport } from "../../model/reports/control.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
-import { listed } from "../../model/text/obstacles.ts";
 import { endedOverrideWords, overrideWords } from "../../model/text/override-words.ts";
 import { plain } from "../../views/format/paint.ts";
 import { type CliContext, confirm } from "./cli-context.ts";
 import { CliError, shownError } from "./cli-error.ts";
 import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
 import { showChanges, showDryRun } from "./dry-run.ts";
-import { stoppedBy } from "./expected-outcome.ts";
 import type { PlanOptions } from "./program-options.ts";
 
 /** What a command wants to change by hand. */
@@ -76,15 +75,6 @@ export function reviewDestinations(
   if (move === undefined) return;
   const hint = `${move.hint}; or risk an outage with --force`;
   refuse(context, options, { code: "NO_SUCCESSOR", message: move.message, hint });
-}
-
-/** `web would run nowhere`, or `db would have no primary`. */
-export function outageWords(stopped: readonly ResourceReport[]): string {
-  const clause = (promotable: boolean, effect: string): string[] => {
-    const names = stopped.filter((row) => row.promotable === promotable).map((row) => row.resource);
-    return names.length === 0 ? [] : [`${listed(names)} would ${effect}`];
-  };
-  return [...clause(true, "have no primary"), ...clause(false, "run nowhere")].join(", and ");
 }
 
 /**

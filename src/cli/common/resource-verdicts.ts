@@ -33,7 +33,15 @@ export function verifyOffNode(target: string, node: string, role?: string): Veri
 
 export function verifyStopped(target: string): Verify {
   return (report) => {
-    const nodes = activeNodes(rowsOf(report, target));
+    const rows = rowsOf(report, target);
+    const nodes = activeNodes(rows);
+    const unknown = report.nodes.find(({ name, mayStillRun = [] }) =>
+      rows.some(
+        ({ resource, mayRunOn }) => mayStillRun.includes(resource) || mayRunOn?.includes(name),
+      ),
+    );
+    if (nodes.length === 0 && unknown !== undefined)
+      return failed(report, target, `${target} may still run on ${unknown.name}`);
     if (nodes.length === 0) return `${target} is stopped`;
     return failed(report, target, `${target} still runs on ${nodes.join(", ")}`);
   };

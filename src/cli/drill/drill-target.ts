@@ -1,10 +1,10 @@
+import { stoppedBy } from "../../health/expected-outcome.ts";
 import { findProblems } from "../../health/problems.ts";
 import { findUnreadyMove } from "../../health/unready-moves.ts";
 import { nodesAt, sitesOf, siteTarget } from "../../model/definition/node-sites.ts";
 import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { CliError } from "../common/cli-error.ts";
-import { stoppedBy } from "../common/expected-outcome.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import { verifyManagedGone, verifyNodeEmpty, verifySiteEmpty } from "../common/node-verdicts.ts";
 import type { OverrideSpec, Verify } from "../common/override-change.ts";

@@ -1,13 +1,13 @@
 import type { DefinedLimits } from "../../controller/forecast/defined-limits.ts";
 import { withList } from "../../core/listed-text.ts";
+import { outageWords, servingRows } from "../../health/expected-outcome.ts";
 import { findShortfalls, isMember } from "../../health/redundancy.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
 import { listed } from "../../model/text/obstacles.ts";
-import { type ChangePlan, outageWords, refuse, warn } from "../common/change-plan.ts";
+import { type ChangePlan, refuse, warn } from "../common/change-plan.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
-import { servingRows } from "../common/expected-outcome.ts";
 import { verifyNodeEmpty } from "../common/node-verdicts.ts";
 import type { Verify } from "../common/override-change.ts";
 import type { PlanOptions } from "../common/program-options.ts";
@@ -109,8 +109,8 @@ function quorumGap(limits: DefinedLimits, report: StatusReport, node: string): G
   const present = nodes.filter(isMember);
   if (!present.some(({ name }) => name === node)) return [];
   const drained = overrides.flatMap(({ purpose, target }) => (purpose === "drain" ? target : []));
-  const leaving = present.flatMap(({ name }) =>
-    name === node || drained.includes(name) ? name : [],
+  const leaving = present.flatMap(({ name, why }) =>
+    name === node || drained.includes(name) || why?.code === "LEAVING" ? name : [],
   );
   const absent = nodes.filter((each) => !isMember(each));
   const isOff = absent.filter(({ why }) => why?.code === "LEFT" || why?.code === "FENCED");

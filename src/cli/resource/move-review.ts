@@ -1,4 +1,5 @@
 import { withList } from "../../core/listed-text.ts";
+import { isPlacedAsAsked, outageWords } from "../../health/expected-outcome.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Override } from "../../model/cluster/cib.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
@@ -6,15 +7,8 @@ import type { ResourceReport, StatusReport } from "../../model/reports/status-re
 import { awayWords, obstacleOf, obstacleText } from "../../model/text/obstacles.ts";
 import { overrideRemoval, overrideWords } from "../../model/text/override-words.ts";
 import { replicationNotes } from "../../views/status/replication-text.ts";
-import {
-  type ChangePlan,
-  outageWords,
-  planChange,
-  refuse,
-  reviewDestinations,
-} from "../common/change-plan.ts";
+import { type ChangePlan, planChange, refuse, reviewDestinations } from "../common/change-plan.ts";
 import type { CliContext } from "../common/cli-context.ts";
-import { instancesAfter } from "../common/expected-outcome.ts";
 import type { PlanOptions } from "../common/program-options.ts";
 import { rowsOf } from "../common/report-names.ts";
 
@@ -61,23 +55,7 @@ export async function planMove(
 }
 
 function isCarriedOut(plan: ChangePlan, move: Move): boolean {
-  return plan.stopped.length === 0 && staying(plan, move).length === 0;
-}
-
-/** The primitives that would not end up where the move asks. One that is meant to be stopped moves when it starts. */
-function staying(
-  { report, changes }: ChangePlan,
-  { kind, target, node, role }: Move,
-): ResourceReport[] {
-  const after = instancesAfter(report, changes).filter(
-    ({ isPromoted }) => role === undefined || isPromoted === (role === "Promoted"),
-  );
-  const wanted = rowsOf(report, target).filter(({ targetRole }) => targetRole !== "Stopped");
-  const isThere = ({ resource }: ResourceReport): boolean =>
-    after.some((each) => each.resource === resource && each.node === node);
-  if (kind === "ban") return wanted.filter(isThere);
-  // A group moves even if its last members cannot start.
-  return wanted.some(isThere) ? [] : wanted;
+  return plan.stopped.length === 0 && isPlacedAsAsked(plan.report, plan.changes, move);
 }
 
 function refusal(plan: ChangePlan, move: Move): { code: string; message: string; hint: string } {
@@ -88,7 +66,11 @@ function refusal(plan: ChangePlan, move: Move): { code: string; message: string;
   const others = report.nodes.filter(({ name, role }) => name !== node && role !== "witness");
   const candidates = kind === "migrate" ? [node] : others.map(({ name }) => name);
   const [first] = stopped;
-  if (first !== undefined && !stopped.some(isOwn) && staying(plan, move).length === 0) {
+  if (
+    first !== undefined &&
+    !stopped.some(isOwn) &&
+    isPlacedAsAsked(plan.report, plan.changes, move)
+  ) {
     const message = `if ${target} moved, ${outageWords(stopped)}`;
     const hint = `see why: paceline explain ${first.resource}; to move it anyway, add --force`;
     return { code: "NO_SUCCESSOR", message, hint };

@@ -25,7 +25,7 @@ import {
   verifyStarted,
   verifyStopped,
 } from "../common/resource-verdicts.ts";
-import { settleAndVerify } from "../common/settle.ts";
+import { settleAndVerify, settleUntilStable } from "../common/settle.ts";
 import { contradicted, planMove } from "./move-review.ts";
 
 export interface PlaceOptions extends OverrideOptions {
@@ -187,7 +187,11 @@ export async function start(
       const override = overrideFor(context, { kind: "start", target }, options);
       return await changeOverrides(context, client, { report, override, verify }, options);
     }
-    const verdict = verify(report);
+    // It may be starting, because another command has ended its stop.
+    const timeoutMs = options.dryRun ? undefined : waitMs(options);
+    const verdict = verify(
+      timeoutMs === undefined ? report : await settleUntilStable(client, timeoutMs),
+    );
     if (verdict instanceof CliError) throw verdict;
     return nothingToDo(context, `${target} is not stopped: ${verdict}`);
   });

@@ -1,10 +1,10 @@
+import { stoppedBy } from "../../health/expected-outcome.ts";
 import { findUnreadyMove } from "../../health/unready-moves.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { replicationNotes } from "../../views/status/replication-text.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import { stoppedBy } from "../common/expected-outcome.ts";
 import { type OverrideSpec, overrideFor } from "../common/override-change.ts";
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { WaitOptions } from "../common/program-options.ts";

@@ -1,4 +1,5 @@
 import type { ServerResponse } from "node:http";
+import { outageWords, stoppedBy } from "../../health/expected-outcome.ts";
 import { send } from "../../io/http/monitoring-server.ts";
 import type {
   ControlFailure,
@@ -7,6 +8,7 @@ import type {
   WhatIfReport,
   WhatIfRequest,
 } from "../../model/reports/control.ts";
+import type { StatusReport } from "../../model/reports/status-report.ts";
 import { changeCells } from "../../views/explain/changes-view.ts";
 import { whatIfLines } from "../../views/explain/what-if-view.ts";
 import type { PageQueries } from "./page-queries.ts";
@@ -40,13 +42,16 @@ export async function previewChange(
   questions: PageQueries,
   ask: AskDaemon,
   what: Omit<WhatIfRequest, "method">,
+  status?: StatusReport,
 ): Promise<PageAnswer> {
   const reply = await questions.ask(() => ask({ method: "what-if", ...what }));
   if (reply === undefined) return TOO_MANY;
   if (!reply.ok) return refused(reply);
   const report = reply.result as WhatIfReport;
+  const stopped = status === undefined ? [] : stoppedBy(status, report.changes);
+  const lines = [...(stopped.length === 0 ? [] : [outageWords(stopped)]), ...whatIfLines(report)];
   return {
     status: 200,
-    body: { rows: report.changes.map(changeCells), lines: whatIfLines(report) },
+    body: { rows: report.changes.map(changeCells), lines },
   };
 }

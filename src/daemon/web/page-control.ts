@@ -1,10 +1,12 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Instant, Millis } from "../../core/units.ts";
-import { findUnreadyMove, hasUnreadyNode } from "../../health/unready-moves.ts";
+import { isPlacedAsAsked, outageWords, stoppedBy } from "../../health/expected-outcome.ts";
+import { findUnreadyMove, hasUnreadyNode, type UnreadyMove } from "../../health/unready-moves.ts";
 import type { MonitoringProblem, MonitoringRoute } from "../../io/http/monitoring-server.ts";
 import { isToken, readPageToken } from "../../io/http/page-token.ts";
 import type { MonitoringSettings } from "../../model/definition/definition.ts";
 import type { ControlRequest, ManualChange, WhatIfReport } from "../../model/reports/control.ts";
+import type { SummaryRow } from "../../model/reports/plan.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import {
   changeFor,
@@ -107,13 +109,15 @@ export class PageControl {
     const change = changeFor(wish, report, author);
     if ("ok" in change) return refused(change);
     const { questions, ask } = this.#options;
-    if (change.override !== undefined && hasUnreadyNode(report)) {
+    const { override } = change;
+    if (override !== undefined && (override.kind === "migrate" || hasUnreadyNode(report))) {
       const outlook = await ask({ method: "what-if", ...change });
       if (!outlook.ok) return refused(outlook);
-      const unready = findUnreadyMove(report, (outlook.result as WhatIfReport).changes);
-      if (unready !== undefined) return refused(unready);
+      const { changes } = outlook.result as WhatIfReport;
+      const refusal = findUnreadyMove(report, changes) ?? findFailedMove(report, changes, override);
+      if (refusal !== undefined) return refused(refusal);
     }
-    if (wish.isPreview) return await previewChange(questions, ask, change);
+    if (wish.isPreview) return await previewChange(questions, ask, change, report);
     return await this.#act(wish, change, author);
   }
 
@@ -159,6 +163,22 @@ export class PageControl {
     this.#options.log("info", `${pageCommandText(wish)}, by ${author}`);
     return { status: 200, body: { lines: [`done: ${pageCommandText(wish)}`] } };
   }
+}
+
+function findFailedMove(
+  report: StatusReport,
+  changes: readonly SummaryRow[],
+  override: NonNullable<ManualChange["override"]>,
+): UnreadyMove | undefined {
+  const { kind, target, node } = override;
+  if (kind !== "migrate") return undefined;
+  const hint = `paceline explain ${target} ${node}`;
+  if (!isPlacedAsAsked(report, changes, override))
+    return { message: `${target} cannot move to ${node}`, hint };
+  const stopped = stoppedBy(report, changes);
+  return stopped.length === 0
+    ? undefined
+    : { message: `if ${target} moved, ${outageWords(stopped)}`, hint };
 }
 
 /** Resolves with undefined if the body is too long or is not JSON. */

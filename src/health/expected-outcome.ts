@@ -1,17 +1,19 @@
-import { unserved } from "../../health/report-facts.ts";
-import { resourceIdOf } from "../../model/definition/instance-id.ts";
-import type { SummaryRow } from "../../model/reports/plan.ts";
-import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import type { Override } from "../model/cluster/cib.ts";
+import { resourceIdOf } from "../model/definition/instance-id.ts";
+import type { SummaryRow } from "../model/reports/plan.ts";
+import type { ResourceReport, StatusReport } from "../model/reports/status-report.ts";
+import { listed } from "../model/text/obstacles.ts";
+import { unserved } from "./report-facts.ts";
 
 /** An active instance of a primitive. */
-export interface Instance {
+interface Instance {
   readonly resource: string;
   readonly node: string;
   readonly isPromoted: boolean;
 }
 
 /** The instances that would be active once the changes are made. */
-export function instancesAfter(report: StatusReport, changes: readonly SummaryRow[]): Instance[] {
+function instancesAfter(report: StatusReport, changes: readonly SummaryRow[]): Instance[] {
   const active = new Map<string, Instance>();
   const add = (resource: string, node: string, isPromoted: boolean): void => {
     active.set(`${resource} ${node}`, { resource, node, isPromoted });
@@ -61,4 +63,31 @@ export function stoppedBy(report: StatusReport, changes: readonly SummaryRow[]):
   return servingRows(report).filter(({ resource, promotable, targetRole }) =>
     promotable && targetRole !== "Unpromoted" ? !promoted.has(resource) : !running.has(resource),
   );
+}
+
+/** `web would run nowhere`, or `db would have no primary`. */
+export function outageWords(stopped: readonly ResourceReport[]): string {
+  const clause = (promotable: boolean, effect: string): string[] => {
+    const names = stopped.filter((row) => row.promotable === promotable).map((row) => row.resource);
+    return names.length === 0 ? [] : [`${listed(names)} would ${effect}`];
+  };
+  return [...clause(true, "have no primary"), ...clause(false, "run nowhere")].join(", and ");
+}
+
+/** Whether a move or a ban leaves its resource where it asks. One that is meant to be stopped moves when it starts. */
+export function isPlacedAsAsked(
+  report: StatusReport,
+  changes: readonly SummaryRow[],
+  { kind, target, node, role }: Pick<Override, "kind" | "target" | "node" | "role">,
+): boolean {
+  const there = instancesAfter(report, changes).filter(
+    (each) =>
+      each.node === node && (role === undefined || each.isPromoted === (role === "Promoted")),
+  );
+  const wanted = report.resources.filter(
+    (row) => [row.resource, row.group, row.clone].includes(target) && row.targetRole !== "Stopped",
+  );
+  // A group has moved even if its last members cannot start.
+  const isThere = wanted.some(({ resource }) => there.some((each) => each.resource === resource));
+  return wanted.length === 0 || isThere === (kind === "migrate");
 }
