@@ -82,8 +82,8 @@ describe("losses", () => {
     ],
     ["crm", `${CRM}colocaton c inf: fs ip`, "did you mean colocation?"],
     ["crm", `${CRM}primitive web`, "line 4: primitive web is left out"],
-    ["crm", `${CRM}delete ip`, 'line 4: "delete" is left out'],
-    ["crm", `${CRM}crm(live)resource# ban ip a`, 'line 4: "ban" is left out'],
+    ["crm", `${CRM}edit ip`, "line 4: edit ip is left out"],
+    ["crm", `${CRM}crm(live)resource# ban ip a`, "line 4: resource ban ip is left out"],
     ["keepalived", `${instance()}include absent.d/*.conf`, "copy its directory"],
     ["crm", `${CRM}modgroup g add ip`, "no earlier line defines the group g"],
     ["crm", `${CRM}node a\nlocation cli-ban-fs-on-a fs -inf: a`, "paceline resource ban fs a"],
@@ -215,7 +215,7 @@ describe("limits", () => {
 
   test.each([
     ["crm", gzipSync(" ".repeat(5 << 20)), "the limit is 4 MiB"],
-    ["pcs", `A=xxxxxxxxxx\n${repeated(32, () => "A=$A$A")}${PCS}`, ":16: variables expand"],
+    ["pcs", `A=xxxxxxxxxx\n${repeated(32, () => "A=$A$A")}${PCS}`, ":17: variables expand"],
     ["pcs", repeated(10_001, (i) => `pcs resource create r${i} Dummy`), ":10001: more than"],
     ["crm", repeated(10_001, (i) => `primitive r${i} Dummy`), ":10001: more than"],
     ["haresources", repeated(5_001, () => "a 10.0.0.1"), ":5001: more than"],

@@ -2,17 +2,15 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { describe, expect, test } from "vitest";
-import { loadBatch } from "../../src/cli/edit/definition-draft.ts";
 import { paceline } from "../cli/fake-daemon.ts";
 import { inputFiles } from "../interop/input-files.ts";
 import { GUIDE_TASKS } from "../support/guide-tasks.ts";
 import { lacks, ROOT_USER } from "../support/prerequisites.ts";
+import { EMPTY_CIB, meaningOf } from "./definition-meaning.ts";
 
 const { file, directory } = inputFiles();
 const execute = promisify(execFile);
 
-const EMPTY_CIB = `<cib crm_feature_set="3.10.0" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
-<nodes><node id="1" uname="node1"/><node id="2" uname="node2"/></nodes><resources/><constraints/></configuration><status/></cib>`;
 const EMPTY_DEFINITION = `cluster: shop
 nodes: { node1: 10.0.0.1, node2: 10.0.0.2 }
 properties: { no-quorum-policy: stop }
@@ -73,35 +71,6 @@ const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     "stonith level clear",
   ],
 };
-
-/** The loaded configuration, without generated ids, empty blocks and the spelled-out defaults of pcs. */
-function meaningOf(text: string): unknown {
-  const definition = loadBatch(text);
-  expect(definition, text).toBeDefined();
-  const { policy, fencing, choices } = definition!;
-  const { resources, constraints, resourceDefaults, operationDefaults, nodes } = policy;
-  const parts = {
-    resources: resources.toSorted((a, b) => a.id.localeCompare(b.id)),
-    constraints,
-    resourceDefaults,
-    operationDefaults,
-    capacities: nodes.map(({ utilization }) => utilization),
-    fencing,
-    options: [choices.fencingEnabled, choices.noQuorumPolicy],
-  };
-  return JSON.parse(
-    JSON.stringify(parts, function (key, value) {
-      if (value instanceof Map) return Object.fromEntries(value);
-      if (
-        key === "id" &&
-        (this.kind === undefined || this.conditions || this.attribute || this.sets)
-      )
-        return undefined;
-      if (/Action$|^role$/.test(key) && /^(start|Started)$/.test(value)) return undefined;
-      return value === "0s" ? "0" : value;
-    }),
-  );
-}
 
 async function imported(format: string, path: string): Promise<unknown> {
   const line = `import ${format} ${path} --address node1=10.0.0.1 --address node2=10.0.0.2`;

@@ -12,8 +12,8 @@ import { readHaresources } from "../../interop/heartbeat/haresources.ts";
 import { readPcsConfig } from "../../interop/pcs/pcs-config.ts";
 import { readPcsJson } from "../../interop/pcs/pcs-json.ts";
 import { readPcsCommands } from "../../interop/pcs/script/pcs-commands.ts";
-import { withoutMarkup } from "../../interop/pcs/script/pcs-script.ts";
 import { readRgmanager } from "../../interop/rgmanager/rgmanager-cluster.ts";
+import { withoutMarkup } from "../../interop/script/guide-markup.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
@@ -21,7 +21,7 @@ import { readForeignText, readingFile, refuseOtherKind } from "../simulate/cib-t
 import { reportNotices } from "./import-losses.ts";
 import { type ForeignCluster, type ImportOptions, writeImported } from "./imported-cluster.ts";
 
-/** `paceline import crm FILE`: from the text of `crm configure show`. */
+/** `paceline import crm FILE`: from the text of `crm configure show`, or from commands of crmsh. */
 export function importCrmCommand(
   context: CliContext,
   file: string,

@@ -67,7 +67,7 @@ function addTextImports(group: Command, maker: CommandMaker): void {
   maker.add<ImportOptions>(
     group,
     "crm <file>",
-    "from the text of `crm configure show`",
+    "from the text of `crm configure show`, or from crm commands",
     async (context, [file], options) =>
       (await import("./import-text.ts")).importCrmCommand(context, file ?? "", options),
     [...COMMON, COROSYNC, SBD_DISK],

@@ -15,7 +15,7 @@ export const CIB_MAX = 64 * MIB;
 
 /** A shell prompt that is followed by nothing, or by a command that only lists a configuration. */
 const LISTING_PROMPT =
-  /^[ \t]*(\[\w[^\]\n]{0,80}\] ?[#$]|\w[\w.-]{0,32}@[\w.-]{1,64}(:[^\s#$]{0,80})? ?[#$]|\w[\w.-]{0,64}:[~/][^\s#$]{0,80} ?#|\$(?= ))( {0,8}(sudo {1,8})?((cat|more|less|vim?|nano|e?grep) .*|exit|logout|pcs config( show)?|crm configure show))?[ \t]*$/gm;
+  /^[ \t]*(\[\w[^\]\n]{0,80}\] ?[#$]|\w[\w.-]{0,32}@[\w.-]{1,64}(:[^\s#$]{0,80})? ?[#$]|\w[\w.-]{0,64}:[~/][^\s#$]{0,80} ?#|\$(?= ))( {0,8}(sudo {1,8})?((cat|more|less|vim?|nano|e?grep) (?!.*[|;&] {0,8}(sudo )?(pcs|crm)\b).*|exit|logout|pcs config( show)?|crm configure show))?[ \t]*$/gm;
 
 /**
  * Reads a CIB file in its declared encoding. It may be compressed, like Pacemaker's scheduler

@@ -1,242 +1,164 @@
-import { attribute, type XmlElement } from "../../core/xml/xml-element.ts";
-import { readXml } from "../../core/xml/xml-reader.ts";
-import { CibBuilder, element, type ForeignCib, type SectionName } from "../cib/cib-builder.ts";
-import { DEFINITIONS_MAX, limitCount } from "../import-refusal.ts";
-import { readAlert } from "./crm-alerts.ts";
-import { readColocation, readLocation, readOrder, readTicket } from "./crm-constraints.ts";
-import { CrmCursor, CrmSyntaxError, readValues } from "./crm-cursor.ts";
-import { type CrmLine, readCrmLines } from "./crm-lines.ts";
-import {
-  type CrmResource,
-  readBundle,
-  readContainer,
-  readParts,
-  readPrimitive,
-} from "./crm-resources.ts";
-import { modifyGroup, reportUnknown, withoutShell } from "./crm-session.ts";
+import { closest } from "../../core/suggestion.ts";
+import { CibBuilder, element, type ForeignCib } from "../cib/cib-builder.ts";
+import { nodesIn } from "../cib/named-nodes.ts";
+import { CRM_DEFINITIONS, crmOptions, knowsWord, resolveCrm } from "../script/crm-levels.ts";
+import type { InputLine } from "../script/here-documents.ts";
+import { matchAt } from "../script/shell-line.ts";
+import { readScript, type ScriptCommand, type ScriptDialect } from "../script/shell-script.ts";
+import { erase } from "./crm-edits.ts";
+import { type CrmWord, readCrmLine, readWord } from "./crm-lines.ts";
+import { CrmSession, type CrmStatement } from "./crm-session.ts";
 
-/**
- * Converts the output of `crm configure show` to a CIB (see crmsh/parse.py and `crm configure
- * help`).
- */
-export function readCrmConfigure(text: string): ForeignCib {
-  const builder = new CibBuilder(text);
-  const resources: CrmResource[] = [];
-  const lines = readCrmLines(text);
-  limitCount(
-    text,
-    lines.map(({ start }) => start),
-    DEFINITIONS_MAX,
-    "commands",
-  );
-  for (const line of lines) {
-    const typed = withoutShell(line.words);
-    if (typed.length === 0) continue;
-    const words = new CrmCursor(typed);
-    const command = words.take("a command").toLowerCase();
-    try {
-      const resource = readResource(words, command);
-      if (resource !== undefined) resources.push(resource);
-      else if (command === "modgroup") modifyGroup(words, resources);
-      else if (command === "xml") resources.push(...addXml(builder, text, line));
-      else readOther(builder, words, command, line);
-      if (!words.isDone && command !== "xml") words.fail(`${words.next} is not allowed here`);
-    } catch (error) {
-      if (!(error instanceof CrmSyntaxError)) throw error;
-      const name = typed[1]?.text ?? "";
-      builder.lose(error.offset, `${command} ${name} is left out: ${error.message}`);
-    }
-  }
-  builder.add("resources", ...placed(resources, builder));
-  return builder.build();
-}
+/** The group is the last level. */
+const PROMPT = /crm\([^)\n]{0,200}\)(?:\w+ ){0,3}(\w*)# */y;
+const MAIN_LEVELS = ["configure", "", "resource", "node", "cib"];
+const MISTYPED = "primitive group clone location colocation order property modgroup".split(" ");
 
-function readResource(words: CrmCursor, command: string): CrmResource | undefined {
-  switch (command) {
-    case "primitive":
-      return readPrimitive(words, "primitive");
-    case "rsc_template":
-      return readPrimitive(words, "template");
-    case "group":
-    case "clone":
-      return readContainer(words, command);
-    case "ms":
-    case "master":
-      return readContainer(words, "master");
-    case "bundle":
-      return readBundle(words);
-    default:
-      return undefined;
-  }
-}
-
-function readOther(builder: CibBuilder, words: CrmCursor, command: string, line: CrmLine): void {
-  switch (command) {
-    case "node":
-      builder.add("nodes", readNode(words));
-      return;
-    case "location":
-      builder.add("constraints", readLocation(words));
-      return;
-    case "colocation":
-    case "collocation":
-      builder.add("constraints", readColocation(words));
-      return;
-    case "order":
-      builder.add("constraints", readOrder(words));
-      return;
-    case "rsc_ticket":
-      builder.add("constraints", readTicket(words));
-      return;
-    case "property":
-      builder.add(
-        "crm_config",
-        readOptions(words, "cluster_property_set", "cib-bootstrap-options"),
-      );
-      return;
-    case "rsc_defaults":
-    case "op_defaults":
-      builder.add(command, readOptions(words, "meta_attributes", `${command}-options`));
-      return;
-    case "fencing_topology":
-    case "fencing-topology":
-      builder.add("fencing-topology", ...readTopology(words, builder));
-      return;
-    case "tag":
-      builder.add("tags", readTag(words));
-      return;
-    case "alert":
-      builder.add("alerts", readAlert(words));
-      return;
-    case "role":
-    case "user":
-    case "acl_target":
-    case "acl_group":
-      words.rest();
-      builder.add("acls", element("acl_role", line.start, {}));
-      return;
-    default:
-      reportUnknown(builder, command, words.rest(), line.start);
-  }
-}
-
-/** `node [ID:|$id=ID] NAME[:TYPE] [attributes …] [utilization …]`. */
-function readNode(words: CrmCursor): XmlElement {
-  const offset = words.offset;
-  const id = words.match(/^\$id=(.*)$/i)?.[1] ?? words.match(/^([\w.-]+):$/)?.[1];
-  const [, name = "", type] =
-    words.match(/^([^:]+)(?::(normal|member|ping|remote))?$/i) ?? words.fail("expected a node");
-  const description = words.match(/^description=(.+)$/is)?.[1];
-  const fields = { id: id ?? name, uname: name, type, description };
-  return element("node", offset, fields, readParts(words, `nodes-${name}`, "attributes"));
-}
-
-/** `property [ID:] NAME=VALUE …`, and the defaults, which are written the same way. */
-function readOptions(words: CrmCursor, kind: string, implied: string): XmlElement {
-  const id = words.match(/^([\w-]+):$/)?.[1] ?? implied;
-  return readValues(words, kind, id);
-}
-
-/** `[NODE:|attr:NAME=VALUE|pattern:PATTERN] DEVICE[,DEVICE] …`; without a target: for every node. */
-function readTopology(words: CrmCursor, builder: CibBuilder): XmlElement[] {
-  const levels: XmlElement[] = [];
-  const everybody = builder.of("nodes").map((node) => ({ target: attribute(node, "uname") }));
-  let targets: readonly Readonly<Record<string, string | undefined>>[] = everybody;
-  let index = 0;
-  while (!words.isDone) {
-    const offset = words.offset;
-    const text = words.take("devices");
-    const byAttribute = /^attr:([\w-]+)=([\w-]+)$/i.exec(text);
-    const byPattern = /^pattern:(.+)$/i.exec(text);
-    const byName = /^([^:]+):$/.exec(text);
-    if (byAttribute !== null) {
-      targets = [{ "target-attribute": byAttribute[1], "target-value": byAttribute[2] }];
-    } else if (byPattern !== null) targets = [{ "target-pattern": byPattern[1] }];
-    else if (byName !== null) targets = [{ target: byName[1] }];
-    if (byAttribute !== null || byPattern !== null || byName !== null) {
-      index = 0;
-      continue;
-    }
-    index++;
-    for (const target of targets) {
-      const id = `fencing-${levels.length + 1}`;
-      const fields = { id, index: String(index), devices: text, ...target };
-      levels.push(element("fencing-level", offset, fields));
-    }
-  }
-  return levels;
-}
-
-function readTag(words: CrmCursor): XmlElement {
-  const offset = words.offset;
-  const id = words.take("a name").replace(/:$/, "");
-  const members = words.rest().map((word) => element("obj_ref", word.offset, { id: word.text }));
-  return element("tag", offset, { id }, members);
-}
-
-/** The CIB section of each element that crmsh may print as raw XML. */
-const XML_SECTIONS: Readonly<Record<string, SectionName>> = {
-  node: "nodes",
-  rsc_location: "constraints",
-  rsc_colocation: "constraints",
-  rsc_order: "constraints",
-  rsc_ticket: "constraints",
-  cluster_property_set: "crm_config",
-  "fencing-level": "fencing-topology",
-  tag: "tags",
-  alert: "alerts",
+const DIALECT: ScriptDialect = {
+  program: "crm",
+  isDefinition: (line) => CRM_DEFINITIONS.includes(/^\S*/.exec(line)![0].toLowerCase()),
+  ownLineEnd(text, at) {
+    if (/^#!.{0,80}sh\b/.test(text)) return undefined;
+    const prompt = matchAt(PROMPT, text, at);
+    const line = matchAt(/.*/y, text, at);
+    const isOwn = prompt !== "" || DIALECT.isDefinition!(line) || isOtherCommand(line);
+    return isOwn ? readCrmLine(text, at + prompt.length).end : undefined;
+  },
 };
 
-/**
- * Reads `xml <…>`, which crmsh prints for objects that its syntax cannot express. Resources are
- * returned instead of added, because they may be members of others.
- */
-function addXml(builder: CibBuilder, text: string, line: CrmLine): CrmResource[] {
-  const offset = line.words[1]?.offset ?? line.end;
-  // Replace continuation backslashes with spaces, which preserves offsets.
-  const xml = text.slice(offset, line.end).replace(/\\(?=[ \t\r]*(\n|$))/g, " ");
-  const { root, error } = readXml(xml);
-  if (root === undefined) throw new CrmSyntaxError(error?.message ?? "no XML", offset);
-  const moved = (each: XmlElement): XmlElement => {
-    return { ...each, offset: each.offset + offset, children: each.children.map(moved) };
-  };
-  const whole = moved(root);
-  const section = XML_SECTIONS[root.name];
-  if (root.name === "rsc_defaults" || root.name === "op_defaults") {
-    builder.add(root.name, ...whole.children);
-  } else if (root.name === "fencing-topology") {
-    builder.add("fencing-topology", ...whole.children);
-  } else if (section !== undefined) builder.add(section, whole);
-  else return [{ element: whole, members: [] }];
+/** Some commands of crmsh, such as `set`, `cd` and `rm`, are commands of the shell too. */
+function isOtherCommand(line: string): boolean {
+  const [first] = /^\S*/.exec(line)!;
+  if (/[;&|`]|\$\(|^(set|rm) +[-+/]/.test(line)) return false;
+  return /^conf[a-z]*$/.test(first) || MAIN_LEVELS.some((level) => knowsWord(level, first));
+}
+
+/** Converts the output of `crm configure show`, or commands of crmsh in a script, a session or a file, to a CIB. */
+export function readCrmConfigure(text: string): ForeignCib & { readonly mayLackNodes: boolean } {
+  const builder = new CibBuilder(text);
+  const session = new CrmSession(builder);
+  let levels: readonly string[] = [];
+  let mayLackNodes = false;
+  const { items, isScript } = readScript(text, DIALECT, builder);
+  for (const item of items) {
+    if (item.kind === "other") reportUnknown(builder, item.words, item.offset, isScript);
+    else if (item.kind === "own") levels = runLine(session, text, item.offset, levels);
+    else levels = runCall(session, builder, item);
+    mayLackNodes ||= item.kind === "command" || levels.length > 0;
+  }
+  session.finish();
+  if (mayLackNodes && builder.of("nodes").length === 0) {
+    for (const id of new Set(nodesIn(builder.build().cib)))
+      builder.add("nodes", element("node", 0, { id, uname: id }));
+  }
+  return { ...builder.build(), mayLackNodes };
+}
+
+/** Runs a line that is not given to crm by the shell. Returns the levels that it leaves open. */
+function runLine(
+  session: CrmSession,
+  text: string,
+  offset: number,
+  open: readonly string[],
+): readonly string[] {
+  PROMPT.lastIndex = offset;
+  const [prompt = "", shown] = PROMPT.exec(text) ?? [];
+  const { words, end } = readCrmLine(text, offset + prompt.length);
+  const start = words[words.findIndex((each) => each.text.toLowerCase() === "xml") + 1]?.offset;
+  const xml = { text: text.slice(start ?? end, end), offset: start ?? end };
+  const isListed = shown === undefined && open.length === 0;
+  const statement = { words, offset, xml, isListed };
+  if (!isListed) return session.run(statement, shown === undefined ? open : [shown]) ?? [];
+  if (isAtRoot(words)) return session.run(statement, []) ?? [];
+  session.run(statement, ["configure"]);
   return [];
 }
 
-const CONTAINERS: Readonly<Record<string, readonly string[]>> = {
-  group: ["primitive"],
-  clone: ["primitive", "group"],
-  master: ["primitive", "group"],
-  bundle: ["primitive"],
-};
+/** A file for `crm -f` begins at the root level, but a listing is at the level `configure`. */
+function isAtRoot(words: readonly CrmWord[]): boolean {
+  const [first = "", second] = words.map(({ text }) => text);
+  if (first === "node") return second === undefined || knowsWord("node", second);
+  return /^(cd|status|report)$/.test(first) || resolveCrm([first], "").entered.length > 0;
+}
 
-/** Nests each resource in its group, clone or bundle. */
-function placed(resources: readonly CrmResource[], builder: CibBuilder): XmlElement[] {
-  const byId = new Map(resources.map((each) => [attribute(each.element, "id") ?? "", each]));
-  const memberOf = (owner: XmlElement, id: string): CrmResource | undefined => {
-    const member = byId.get(id);
-    return member && CONTAINERS[owner.name]?.includes(member.element.name) ? member : undefined;
+/** Runs `crm …` with its standard input. Returns the levels of the interactive session that it begins. */
+function runCall(
+  session: CrmSession,
+  builder: CibBuilder,
+  { offset, unknown, isConditional, input, ...command }: ScriptCommand,
+): readonly string[] {
+  const { words: texts, file, shadow } = crmOptions(command.words);
+  // crmsh splits its arguments again, except for those with a space.
+  const words = texts.map((each) => ({
+    text: /\s/.test(each) ? each : readWord(each, 0).text,
+    offset,
+  }));
+  const call = resolveCrm(texts, "");
+  const statement = { words, offset, unknown, isConditional };
+  session.use(shadow);
+  const method = call.name === "load" ? texts[call.length] : undefined;
+  if (input && (method === "update" || (method === "replace" && !isConditional))) {
+    session.objects.isConditional = false;
+    if (method === "replace") erase(session.objects);
+    for (const line of input)
+      session.run({ ...statementOf(line), isConditional, isListed: true }, ["configure"]);
+    return [];
+  }
+  let levels = session.run(statement, []);
+  if (call.name !== undefined) return [];
+  if (input === undefined && file === undefined) return levels ?? [];
+  if (!input) {
+    const source = file === undefined || file === "-" ? "its standard input" : file;
+    builder.lose(
+      offset,
+      `the commands that crm reads from ${source} are left out: use a here-document`,
+    );
+  }
+  for (const line of input ?? []) {
+    const each = { ...statementOf(line), isConditional };
+    if (levels !== null) levels = session.run(each, levels);
+    else if (each.words.length > 0)
+      builder.lose(line.offset, "this line is left out: it follows quit");
+  }
+  return [];
+}
+
+function statementOf({ text, offset, unknown }: InputLine): CrmStatement {
+  const words = readCrmLine(text, 0).words.map((word) => ({ ...word, offset }));
+  const xml = /^\s*xml\s+(<.*)$/s.exec(text)?.[1];
+  return {
+    words: xml
+      ? [
+          { text: "xml", offset },
+          { text: xml, offset },
+        ]
+      : words,
+    offset,
+    unknown,
   };
-  const taken = new Set(
-    resources.flatMap(({ element: own, members }) => members.map((id) => memberOf(own, id))),
-  );
-  const whole = ({ element: own, members }: CrmResource): XmlElement => {
-    const inner = members.flatMap((id) => {
-      const member = memberOf(own, id);
-      if (member !== undefined) return whole(member);
-      const why = byId.has(id) ? `a ${own.name} can't hold it` : "there is no such resource";
-      builder.lose(own.offset, `${id} of ${attribute(own, "id")} is left out: ${why}`);
-      return [];
-    });
-    return { ...own, children: [...own.children, ...inner] };
-  };
-  return resources.filter((each) => !taken.has(each)).map(whole);
+}
+
+/** Tells a mistyped command or the rest of one from text that was copied by accident. */
+function reportUnknown(
+  builder: CibBuilder,
+  words: readonly string[],
+  offset: number,
+  isScript: boolean,
+): void {
+  const command = words[0]!.toLowerCase();
+  const name = JSON.stringify(command);
+  const meant = words.length > 1 ? closest(command, MISTYPED) : undefined;
+  const hasSetting = words.some((word) => /^[\w-]+=/.test(word));
+  if (CRM_DEFINITIONS.includes(command)) {
+    builder.lose(offset, `${name} is left out: the shell does not pass this line to crm`);
+    return;
+  }
+  // Many programs have a short name that resembles a command of crmsh.
+  if (isScript && (meant === undefined || command.length < 5)) return;
+  if (meant !== undefined) builder.lose(offset, `${name} is left out: did you mean ${meant}?`);
+  else
+    builder[hasSetting ? "lose" : "note"](
+      offset,
+      `${name} is ignored: \`crm configure show\` prints no such line`,
+    );
 }

@@ -2,7 +2,7 @@ import type { XmlElement } from "../../core/xml/xml-element.ts";
 import { element, type Fields } from "../cib/cib-builder.ts";
 import type { CrmWord } from "./crm-lines.ts";
 
-/** A malformed crmsh command. `readCrmConfigure` catches it. */
+/** A command that crmsh refuses, or that cannot be imported. `CrmSession` catches it. */
 export class CrmSyntaxError extends Error {
   readonly offset: number;
 
@@ -18,9 +18,9 @@ export class CrmCursor {
   #at = 0;
   #last: number;
 
-  constructor(words: readonly CrmWord[]) {
+  constructor(words: readonly CrmWord[], offset = words[0]?.offset ?? 0) {
     this.#words = words;
-    this.#last = words[0]?.offset ?? 0;
+    this.#last = offset;
   }
 
   get isDone(): boolean {
@@ -62,6 +62,11 @@ export class CrmCursor {
     const words = this.#words.slice(this.#at);
     this.#at = this.#words.length;
     return words;
+  }
+
+  /** Fails unless all words are consumed. */
+  end(): void {
+    if (!this.isDone) this.fail(`${this.next} is not allowed here`);
   }
 
   fail(message: string): never {

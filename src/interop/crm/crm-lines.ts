@@ -1,3 +1,5 @@
+import { matchAt } from "../script/shell-line.ts";
+
 /** A word of a crm command, without its quotes. */
 export interface CrmWord {
   readonly text: string;
@@ -7,71 +9,60 @@ export interface CrmWord {
 /** One command, on one line or on several that are joined by a backslash. */
 export interface CrmLine {
   readonly words: readonly CrmWord[];
-  /** The offsets of the command in the source text. */
-  readonly start: number;
+  /** The offset of its end in the source text. */
   readonly end: number;
 }
 
 /** Keywords that begin a command (`parser_for` in crmsh/parse.py). */
 const COMMANDS =
-  /^(node|primitive|group|clone|ms|master|rsc_template|bundle|location|coll?ocation|order|rsc_ticket|property|rsc_defaults|op_defaults|fencing[-_]topology|tag|alert|user|role|acl_target|acl_group|monitor|xml|modgroup|commit)$/i;
+  /^(node|primitive|group|clone|ms|master|rsc_template|bundle|location|coll?ocation|order|rsc_ticket|property|rsc_defaults|op_defaults|fencing[-_]topology|tag|alert|user|role|acl_target|acl_group|monitor|xml|modgroup|commit|delete|rename|erase|set|edit|load|show|verify|configure|resource|cib|cd|up|end|quit|exit|crm|pcs|sudo)$/i;
 
 /** Keywords that can only continue a command. */
 const PARTS =
   /^(params|meta|utilization|operations|op|op_params|op_meta|rule|attributes|network|storage|docker|podman|rkt|to|select)$/i;
 
 /**
- * Splits the output of `crm configure show` into commands. Quoting follows the shell (crmsh uses
- * Python's shlex). A continuation line is recognized even if a web page or mail has lost the
- * backslash.
+ * Reads one command. Quoting follows the shell (crmsh uses Python's shlex). A continuation line is
+ * recognized even if a web page or mail has lost the backslash.
  */
-export function readCrmLines(text: string): CrmLine[] {
-  const lines: CrmLine[] = [];
-  let words: CrmWord[] = [];
-  const finish = (end: number) => {
-    const [first] = words;
-    if (first !== undefined) lines.push({ words, start: first.offset, end });
-    words = [];
-  };
+export function readCrmLine(text: string, start: number): CrmLine {
+  const words: CrmWord[] = [];
   let isFresh = true;
-  let at = 0;
+  let at = start;
   while (at < text.length) {
-    const blank = /[^\S\n]*/y;
-    blank.lastIndex = at;
-    at += blank.exec(text)![0].length;
+    at += matchAt(/[^\S\n]*/y, text, at).length;
     const char = text[at];
     if (char === undefined) break;
-    const joined = /\\[ \t\r]*(\n|$)/y;
-    joined.lastIndex = at;
-    const join = joined.exec(text);
-    if (join !== null) {
-      at += join[0].length;
+    const join = matchAt(/\\[ \t\r]*(\n|$)/y, text, at);
+    if (join !== "" || char === "\n") {
+      if (join === "" && (words.length === 0 || !continuesCommand(text, at + 1))) break;
+      at += join.length || 1;
       isFresh = true;
-    } else if (char === "\n") {
-      at++;
-      isFresh = true;
-      if (!continuesCommand(text, at)) finish(at - 1);
-    } else if (char === "#" && isFresh) {
-      while (at < text.length && text[at] !== "\n") at++;
-    } else {
+    } else if (char === "#" && isFresh) at += matchAt(/[^\n]*/y, text, at).length;
+    else {
       const word = readWord(text, at);
       words.push({ text: word.text, offset: at });
       at = word.end;
       isFresh = false;
     }
   }
-  finish(text.length);
-  return lines;
+  return { words, end: at };
 }
 
 function continuesCommand(text: string, at: number): boolean {
-  const [, indent = "", first = ""] = /^([ \t]*)([^\s\\]*)/.exec(text.slice(at, at + 200)) ?? [];
+  const [line = ""] = text.slice(at, at + 200).split("\n");
+  const [, indent = "", first = ""] = /^([ \t]*)([^\s\\]*)/.exec(line) ?? [];
+  // At the level `resource`, `meta` and `utilization` are commands.
+  if (/^\s*\w+\s+[^\s=]+\s+(set|delete|show)\s/.test(line)) return false;
   if (first === "" || /^(#|crm\()/.test(first)) return false;
   return PARTS.test(first) || (indent !== "" && !COMMANDS.test(first));
 }
 
 /** Reads up to the next unquoted space. An unclosed quote is an ordinary character. */
-function readWord(text: string, start: number): { readonly text: string; readonly end: number } {
+export function readWord(
+  text: string,
+  start: number,
+): { readonly text: string; readonly end: number } {
   let word = "";
   let at = start;
   while (at < text.length && !/\s/.test(text[at]!)) {

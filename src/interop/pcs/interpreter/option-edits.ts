@@ -27,7 +27,7 @@ export function checkPropertyNames(names: readonly string[]): void {
 
 /** `defaults [update] NAME=VALUE …`, or `defaults set create … meta NAME=VALUE …` without a rule. */
 export function setDefaults(key: "resource" | "operation"): EditCommand {
-  return ({ values }, { words }) => {
+  return ({ values, original }, { words }) => {
     const isSet = words[0] === "set" && words[1] === "create" && !words.includes("rule");
     if (words[0] === "set" && !isSet)
       refuse("write this set of defaults under `defaults:`", "use paceline config edit");
@@ -35,6 +35,10 @@ export function setDefaults(key: "resource" | "operation"): EditCommand {
       words.slice(isSet ? words.indexOf("meta") + 1 : Number(words[0] === "update")),
     );
     const section = mapOf(values["defaults"]);
+    // In Pacemaker, the scores of the sets and their order decide.
+    const known = Object.keys(pairs).find((name) => Object.hasOwn(mapOf(section[key]), name));
+    if (isSet && original === undefined && known !== undefined)
+      refuse(`an earlier set of defaults has ${known} too`);
     setPairs(section, key, pairs, key === "resource" ? RESOURCE_DEFAULTS : OPERATION_OPTIONS);
     if (section[key] !== undefined) values["defaults"] = section;
   };

@@ -1,9 +1,9 @@
 import { ensureMap, listOf, mapOf } from "../../../config/edit/plain-edits.ts";
 import type { Plain, PlainMap } from "../../../config/write/flow-text.ts";
-import { attribute, descendants, type XmlElement } from "../../../core/xml/xml-element.ts";
-import { parseHostMap } from "../../../model/definition/host-map.ts";
+import type { XmlElement } from "../../../core/xml/xml-element.ts";
 import { isIp } from "../../../model/network/ip-literal.ts";
 import { CibBuilder, element, type ForeignCib, givenValues } from "../../cib/cib-builder.ts";
+import { nodesIn } from "../../cib/named-nodes.ts";
 import type { CorosyncCluster } from "../../corosync/corosync-conf.ts";
 import { writtenConstraints } from "../interpreter/constraint-edits.ts";
 import type { EditTarget } from "../interpreter/edit-target.ts";
@@ -148,17 +148,4 @@ export class PcsClusterState implements EditTarget {
   #addNode(name: string): PlainMap {
     return ensureMap(this.#nodes, name);
   }
-}
-
-/** Returns the nodes that constraints, fencing levels and fence devices name. */
-function nodesIn(cib: XmlElement): string[] {
-  return [...descendants(cib)].flatMap((each) => {
-    const name = attribute(each, "name");
-    if (name !== "pcmk_host_list" && name !== "pcmk_host_map") {
-      return attribute(each, "node") ?? attribute(each, "target") ?? [];
-    }
-    const value = attribute(each, "value") ?? "";
-    if (name === "pcmk_host_list") return value.match(/[^\s,;]+/g) ?? [];
-    return parseHostMap(value).map(({ node }) => node);
-  });
 }

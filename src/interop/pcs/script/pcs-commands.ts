@@ -1,20 +1,10 @@
 import { EditError } from "../../../config/edit/edit-error.ts";
 import { ensureMap } from "../../../config/edit/plain-edits.ts";
+import { readScript, type ScriptCommand } from "../../script/shell-script.ts";
+import { isPcsQuery } from "../../script/tool-calls.ts";
 import { isPair, type PcsArguments, readArguments, refuse } from "../interpreter/pcs-arguments.ts";
 import { type FoundCommand, findCommand } from "../interpreter/pcs-interpreter.ts";
 import { PcsClusterState, type PcsCommands } from "./pcs-cluster-state.ts";
-import { readPcsScript, type ScriptCommand } from "./pcs-script.ts";
-
-/** Commands that only show something, or that leave the configuration as it is. */
-const WITHOUT_EFFECT = [
-  /^(|\S+|config (show|backup|export)\b.*|(status|host|pcsd|client|help) .*)$/,
-  /^cluster (auth|start|stop|enable|disable|cib|cib-push|cib-upgrade|push|sync|verify|reload|unstandby)\b/,
-  /^\S+ ((location|order|colocation|ticket|level|group|defaults|op defaults|sbd) )?(show|config(?! update| uuid)|list|status|describe|ref)( |$)/,
-  /^(resource|stonith) (cleanup|refresh|restart|clear|failcount|agents|standards|providers|debug-\w+|fence|history)\b/,
-  /^(constraint \w+|stonith level|node (attribute|utilization|unstandby.*))$/,
-];
-
-const DEFINING = /^pcs (resource|stonith|constraint|property|tag)\b/;
 
 const CONVERTED_OPTIONS = /^(group|before|after|disabled|future|name|node)$/;
 
@@ -24,20 +14,31 @@ const DEFAULT_OPERATIONS =
 /** Converts pcs command lines (0.9 to 0.12) to the CIB that they would build. */
 export function readPcsCommands(text: string): PcsCommands {
   const state = new PcsClusterState(text);
-  for (const command of readPcsScript(text, state.builder)) {
-    apply(state, command);
+  const commands = readScript(text, { program: "pcs" }, state.builder).items.filter(
+    (item) => item.kind === "command",
+  );
+  const hasBatch = commands.some(({ hasFile }) => hasFile);
+  const given = new Map<string, string>();
+  for (const command of commands) {
+    if (!hasBatch && /^cluster (cib-push|push)\b/.test(command.words.join(" ")))
+      state.builder.lose(
+        command.offset,
+        "the pushed CIB is left out: use paceline import cib for it",
+      );
+    else apply(state, command, given);
   }
   const built = state.build();
   return { ...built, notes: [...new Set(built.notes), DEFAULT_OPERATIONS] };
 }
 
+/** `earlier` has the values that earlier commands have set. */
 function apply(
   state: PcsClusterState,
   { offset, unknown, isConditional, ...written }: ScriptCommand,
+  earlier: Map<string, string>,
 ): void {
   const { words, options } = readArguments(written.words, offset);
-  const isQuery = WITHOUT_EFFECT.some((pattern) => pattern.test(words.join(" ")));
-  if (isQuery || options.has("help") || options.has("h")) return;
+  if (isPcsQuery(words) || options.has("help") || options.has("h")) return;
   const title = ["pcs", ...words.slice(0, 3).filter((word) => !isPair(word))].join(" ");
   state.offset = offset;
   try {
@@ -54,7 +55,11 @@ function apply(
     if (isConditional && / (remove|clear|unclone|ungroup|disable|unset)$/.test(name)) {
       refuse("it is inside a condition, loop or function");
     }
+    const values = valuesSetBy(command);
+    if (isConditional && values.some(([key, value]) => (earlier.get(key) ?? value) !== value))
+      refuse("it is inside a condition, loop or function, and changes an earlier value");
     command.run();
+    for (const [key, value] of values) earlier.set(key, value);
     if (/^(resource|stonith) remove$/.test(name))
       state.note(`this command deletes ${args.join(", ")}`);
     if (name.endsWith(" op remove") && args.slice(1).join() === "monitor")
@@ -64,7 +69,8 @@ function apply(
     // The old cluster had fencing, so the definition must not be valid without it.
     if (/^pcs stonith (create|sbd)/.test(title))
       ensureMap(state.values, "properties")["fencing-enabled"] ??= "true";
-    const kind = DEFINING.test(title) ? "lose" : "note";
+    // Guides destroy a former cluster before they begin.
+    const kind = title === "pcs cluster destroy" ? "note" : "lose";
     state.builder[kind](offset, `${title} is left out: ${error.message}`);
     return;
   }
@@ -79,6 +85,13 @@ function apply(
   for (const option of options.keys()) {
     if (!CONVERTED_OPTIONS.test(option)) state.note(`--${option} of ${title} is left out`);
   }
+}
+
+/** Returns each `NAME=VALUE` of a command under a key that includes its resource, node or section. */
+function valuesSetBy({ name, words }: FoundCommand): [key: string, value: string][] {
+  if (/^constraint|op (add|remove)$/.test(name)) return [];
+  const owner = /^property|defaults$/.test(name) ? name : words[0];
+  return words.filter(isPair).map((pair) => [`${owner} ${pair.split("=")[0]}`, pair]);
 }
 
 /** The commands that define nodes. For a running cluster, `init` and `node add` do that. */
