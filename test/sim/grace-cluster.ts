@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import type { TimelineEntry } from "../../src/model/reports/control.ts";
 import type { Checker } from "./checkers/checker.ts";
+import type { ClusterRun } from "./cluster-simulation.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import { asked, dcOf, profileOf, smallCluster, smallDefinition } from "./small-cluster.ts";
@@ -13,6 +14,7 @@ export interface GraceSetup {
   readonly properties?: string;
   /** More lines under `resources`. */
   readonly resources?: string;
+  readonly wrap?: ClusterRun["wrap"];
 }
 
 /** A group of an address and `r1`, which prefers node1. The simulator fails if `r1` ever runs twice. */
@@ -50,7 +52,8 @@ export function graceCluster(setup: GraceSetup) {
   const base = profileOf(setup.fencing === "devices" ? "fencing" : "calm", setup.nodes);
   const profile = { ...base, intervalMs: 100, overlapMaxMs: 0 };
   const define = (names: readonly string[]) => graceDefinition(names, setup);
-  const { cluster } = smallCluster(setup.seed ?? 1, profile, define, { moreCheckers: [watch] });
+  const more = { moreCheckers: [watch], ...(setup.wrap && { wrap: setup.wrap }) };
+  const { cluster } = smallCluster(setup.seed ?? 1, profile, define, more);
   // Without fencing, the margin covers only a stop that is as fast as the start.
   for (const { world } of cluster.hosts) world.latencyMean = 0;
   cluster.startAll();

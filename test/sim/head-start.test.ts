@@ -1,5 +1,9 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { FencingOrder } from "../../src/controller/fencing/fencing-order.ts";
+import type { NodeMachine } from "../../src/controller/node.ts";
 import { OrderExecutor } from "../../src/controller/state/order-executor.ts";
+import type { NodeLayer } from "./composed-daemon.ts";
+import { withPeersAt } from "./earlier-peers.ts";
 import { cutsOf, redefine, typeFence, withOptions } from "./fence-commands.ts";
 import { type GraceSetup, graceCluster, holderOf, isolate } from "./grace-cluster.ts";
 import { outletsOf } from "./power-plant.ts";
@@ -55,6 +59,23 @@ describe("two nodes that fence each other", () => {
     const planted = vi.spyOn(OrderExecutor.prototype, "leftActive").mockReturnValue(active);
     onTestFinished(() => planted.mockRestore());
     expect(split(cluster)).toEqual(["node1>node2"]);
+  });
+
+  test.each([
+    ["node1", "node2"],
+    ["node2", "node1"],
+  ])("without a committed order, %s does not go first beside %s of release 0.4", (self, peer) => {
+    const uncommitted = vi.spyOn(FencingOrder.prototype, "reconcile").mockReturnValue(undefined);
+    onTestFinished(() => uncommitted.mockRestore());
+    // The peer does not know the rule, as in release 0.4.
+    const wrap = (node: NodeLayer): NodeLayer =>
+      (node as NodeMachine).messagingConfig().self === self ? withPeersAt(4)(node) : node;
+    const { cluster } = pair(6_000, { wrap });
+    // The releases read priorities differently, so each may find that it serves more.
+    const active = ["ip", "r1"].map((resource) => ({ resource, role: "Started" }) as const);
+    const planted = vi.spyOn(OrderExecutor.prototype, "leftActive").mockReturnValue(active);
+    onTestFinished(() => planted.mockRestore());
+    expect(split(cluster)).toEqual([`${peer}>${self}`]);
   });
 
   test.each([1, 2, 3])(
