@@ -31,6 +31,7 @@ function site(...failing: string[]) {
   return {
     cluster,
     acts,
+    failing,
     apply(entries: Record<string, string>, revertOnFailure = false): void {
       const lines = Object.entries(entries).map(([id, body]) => `  ${id}: { ${body} }\n`);
       const text = graceDefinition(NODES, {
@@ -77,6 +78,53 @@ describe("a block", () => {
     apply({ next: VIP, other: OTHER_VIP });
     expect(row("next")?.blocked?.why?.code).toBe("NEVER_RAN");
     expect(row("other")?.role).toBe("Started");
+  });
+
+  const MOVED = address("ocf:heartbeat:IPaddr2", "ip: 10.77.0.52, cidr_netmask: 24");
+  const NARROW = address("ocf:heartbeat:IPaddr2", "ip: 10.77.0.50, cidr_netmask: 25");
+  const SPARE = address("ocf:heartbeat:IPaddr2", "ip: 10.77.0.53, cidr_netmask: 24");
+  type Entries = Record<string, string>;
+
+  test.each<[string, Entries, Entries[]]>([
+    ["a new resource with another agent", {}, [{ old: MOVED, next: VIP }]],
+    ["a new resource with another netmask", {}, [{ old: MOVED, next: NARROW }]],
+    ["a resource of a later edit", {}, [{ old: MOVED }, { old: MOVED, next: VIP }]],
+    ["a resource that follows its removal", {}, [{ old: MOVED }, {}, { next: VIP }]],
+    ["an existing resource", { next: SPARE }, [{ old: MOVED, next: VIP }]],
+    ["an existing resource in a swap", { next: SPARE }, [{ old: SPARE, next: IPADDR2 }]],
+    ["an existing resource as it is removed", { next: SPARE }, [{ next: NARROW }]],
+  ])("follows the address that the resource gives up to %s", (_, others, edits) => {
+    const { acts, apply, row } = blocked(IPADDR2, others);
+    acts.length = 0;
+    for (const edit of edits) apply({ ...edit, other: OTHER_VIP });
+    expect(acts.filter((act) => act.startsWith("start next"))).toEqual([]);
+    expect(row("next")?.blocked?.why?.code).toBe("NEVER_RAN");
+    expect(row("other")?.role).toBe("Started");
+  });
+
+  test("follows the address if the stop that failed has parameters of its own", () => {
+    const { apply, row } = blocked(`${IPADDR2}, operations: { stop: { params: { flush: 1 } } }`);
+    apply({ old: MOVED, next: VIP });
+    expect(row("next")?.blocked?.why?.code).toBe("NEVER_RAN");
+  });
+
+  test("follows a service that the resource gives up to a unit", () => {
+    const { apply, row } = blocked("agent: ocf:heartbeat:nginx");
+    apply({ old: "agent: ocf:heartbeat:apache", next: "agent: systemd:nginx" });
+    expect(row("next")?.blocked?.why?.code).toBe("NEVER_RAN");
+  });
+
+  test("does not cover an address that the resource had before the one that failed", () => {
+    const it = site();
+    it.apply({ old: MOVED });
+    it.failing.push("start old");
+    it.apply({ old: IPADDR2 });
+    it.failing.push("stop old");
+    it.apply({ old: NARROW });
+    expect(it.row("old")?.blocked?.why?.code).toBe("NEVER_RAN");
+    it.apply({ old: SPARE, next: address("vip", "ip: 10.77.0.52/24") });
+    expect(it.row("next")?.blocked).toBeNull();
+    expect(it.row("next")?.role).toBe("Started");
   });
 
   test("covers neither another address nor a resource that was defined beside it", () => {
