@@ -119,8 +119,8 @@ export function requestPorts(parts: NodeParts): RequestPorts {
     dropQuestions: () => node.events.add("questions", { kind: "drop" }),
     withOverride: (override, removed) =>
       activeDefinition.withOverride(node.cib, override, node.wall(), removed),
-    withDefinition: (next, carry) =>
-      activeDefinition.withDefinition(carriedOver(node.cib, carry), next, node.wall()),
+    withDefinition: (next, carry, removed) =>
+      activeDefinition.withDefinition(carriedOver(node.cib, carry), next, node.wall(), removed),
     ...forecastPorts(parts),
     refuseSettings: (next) => refuseSettings(runningCluster(parts), next),
     lastRuns: (instances) => lastRuns(coordinator.status, instances),

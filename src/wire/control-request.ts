@@ -60,6 +60,7 @@ const SHAPES: Readonly<Record<ControlMethod, Shape>> = {
     "comment?": "string",
     "baseVersion?": "integer",
     "revertOnFailure?": "boolean",
+    "withoutOverrides?": "strings",
     "dryRun?": "boolean",
   },
   "config-rollback": {

@@ -6,64 +6,20 @@ import { diffWithRenames } from "../../config/rename/rename-diff.ts";
 import { expandedDefinition } from "../../config/write/expanded-definition.ts";
 import { maskDefinition } from "../../config/yaml/definition-secrets.ts";
 import { clockText } from "../../core/time-text.ts";
-import type { ControlClient } from "../../io/control/control-client.ts";
 import { readBounded } from "../../io/storage/bounded-file.ts";
 import { watchWords } from "../../model/cluster/change-watch.ts";
-import { isRenameWarning } from "../../model/definition/rename.ts";
-import type { ApplyReport } from "../../model/reports/control.ts";
-import { changesView } from "../../views/explain/changes-view.ts";
-import { checkSummaryLines } from "../../views/explain/resource-checks-view.ts";
 import { columns } from "../../views/format/columns.ts";
 import { plain } from "../../views/format/paint.ts";
-import { stepList } from "../../views/format/step-list.ts";
 import { textDiff } from "../../views/format/text-diff.ts";
-import {
-  authorOf,
-  type CliContext,
-  confirmOrThrow,
-  printJson,
-  withClient,
-} from "../common/cli-context.ts";
+import { authorOf, type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, readDefinition } from "../common/definition-source.ts";
-import type { Verify } from "../common/override-change.ts";
-import type { YesOptions } from "../common/program-options.ts";
 import { checkWithAgents } from "./agent-checks.ts";
-import { type ApplyWaitOptions, beginApplyWait, type CommitReport } from "./apply-wait.ts";
+import { type ApplyOptions, type ApplySteps, carryOut } from "./carry-out.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
-import {
-  type EditReview,
-  reviewEdit,
-  reviewRollback,
-  withoutKnownWarnings,
-} from "./edit-review.ts";
+import { reviewEdit, reviewRollback, withoutKnownWarnings } from "./edit-review.ts";
 import { checkFailovers } from "./failover-checks.ts";
-
-export interface ApplyOptions extends ApplyWaitOptions, YesOptions {
-  readonly comment?: string;
-  readonly base?: number;
-  readonly dryRun?: boolean;
-}
-
-/** A command's additions to applying a definition. */
-export interface ApplySteps {
-  /** Must be confirmed whatever the plan is. Without a terminal, that takes `--yes`. */
-  readonly question?: string;
-  /** Runs after the confirmation, and must call `send`. `next` lists the steps that are left to the user. */
-  readonly commit?: (
-    client: ControlClient,
-    send: (dryRun: DryRun) => Promise<ApplyReport>,
-  ) => Promise<CommitReport & { readonly next?: readonly string[] }>;
-  /** Replaces the check of `--wait`. */
-  readonly verify?: Verify;
-  /** The generated address of a service follows the service's name. */
-  readonly mayRenameAddresses?: true;
-  /** The text that the command has edited. Its warnings are not repeated. */
-  readonly editedText?: string;
-}
-
-type DryRun = { readonly dryRun?: true };
 
 /** `paceline config show [version]`: the text as written, comments and all. */
 export async function showConfig(
@@ -163,7 +119,7 @@ export async function applySource(
     await checkWithAgents(await knownInForce(context, read)),
     context.now(),
   );
-  const { editedText } = steps;
+  const { editedText, ends = [] } = steps;
   const source =
     editedText === undefined ? checked : await withoutKnownWarnings(context, checked, editedText);
   const { errors } = countDiagnostics(source);
@@ -186,10 +142,11 @@ export async function applySource(
     ...comment,
     ...base,
     ...(options.revertOnFailure === true && { revertOnFailure: true }),
+    ...(ends.length > 0 && { withoutOverrides: ends.map(({ id }) => id) }),
   } as const;
-  return await carryOut(context, options, { ...steps, review }, async (client, dryRun) => {
+  return await carryOut(context, options, { ...steps, review }, async (client, stage) => {
     refuseIfReplaced(source);
-    return await client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 });
+    return await client.request({ ...request, ...stage }, { timeoutMs: 60_000 });
   });
 }
 
@@ -249,81 +206,9 @@ export async function rollback(
     author: authorOf(context),
   } as const;
   const review = await reviewRollback(context, request.version);
-  return await carryOut(context, options, { review }, (client, dryRun) =>
-    client.request({ ...request, ...dryRun }, { timeoutMs: 60_000 }),
+  return await carryOut(context, options, { review }, (client, stage) =>
+    client.request({ ...request, ...stage }, { timeoutMs: 60_000 }),
   );
-}
-
-type Carry = (client: ControlClient, dryRun: DryRun) => Promise<ApplyReport>;
-
-/** Applies a change. On a terminal, it first shows the plan and asks for confirmation. */
-async function carryOut(
-  context: CliContext,
-  options: ApplyOptions,
-  {
-    question,
-    commit = (_client, send) => send({}),
-    verify,
-    review,
-  }: ApplySteps & { readonly review: EditReview },
-  request: Carry,
-): Promise<ExitCode> {
-  const carry: Carry = async (...args) => ({ ...(await request(...args)), checks: review.checks });
-  return await withClient(context, async (client) => {
-    if (options.dryRun === true) {
-      const report = await carry(client, { dryRun: true });
-      showReport(context, report, "would change");
-      return EXIT.ok;
-    }
-    const mustAsk = question !== undefined;
-    if (options.yes !== true && (mustAsk || (context.interactive && !context.json))) {
-      const plan = await carry(client, { dryRun: true });
-      if (
-        !plan.unchanged &&
-        (mustAsk ||
-          plan.changes.length > 0 ||
-          plan.warnings.some(isRenameWarning) ||
-          (await review.hasNewWarning()))
-      ) {
-        if (!context.json) showReport(context, plan, "would change");
-        if (!(await confirmOrThrow(context, question ?? "Continue?", false))) {
-          context.err("nothing was changed\n");
-          return EXIT.failed;
-        }
-      }
-    }
-    const wait = await beginApplyWait(context, client, options, verify);
-    const report = await commit(client, (dryRun) => carry(client, dryRun));
-    if (wait === undefined || !context.json) showReport(context, report, "changes");
-    if (report.next !== undefined && !context.json)
-      context.out(`\nNext:\n${stepList(report.next)}`);
-    await wait?.(report);
-    return EXIT.ok;
-  });
-}
-
-function showReport(context: CliContext, report: ApplyReport, verb: string): void {
-  if (context.json) {
-    printJson(context, report);
-    return;
-  }
-  if (report.unchanged) {
-    context.out(`nothing changed: this is version ${report.version}, already in force\n`);
-    return;
-  }
-  if (verb === "changes") {
-    context.out(`${context.paint("green", `version ${report.version} is in force`)}\n`);
-  }
-  for (const each of report.differences ?? []) context.out(`  ${plain(each)}\n`);
-  if (report.differences?.length === 0) context.out("  only comments or layout differ\n");
-  const lines = changesView(report.changes, context.paint);
-  context.out(lines.length === 0 ? "no resource is touched\n" : `what ${verb}:\n`);
-  for (const line of lines) context.out(`${line}\n`);
-  const { checks = [] } = report;
-  if (verb !== "changes" || checks.some((each) => each.unchecked || each.problems.length > 0)) {
-    for (const line of checkSummaryLines(checks)) context.out(`${line}\n`);
-  }
-  // Warnings about the text were shown when it was checked here.
 }
 
 function readVersion(text: string): number {

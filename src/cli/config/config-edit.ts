@@ -7,8 +7,9 @@ import { type CliContext, confirm } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { type CheckedSource, checkBytes, definitionToEdit } from "../common/definition-source.ts";
+import type { ApplyOptions } from "./carry-out.ts";
 import { countDiagnostics, showDiagnostics } from "./config-check.ts";
-import { type ApplyOptions, applySource } from "./config-command.ts";
+import { applySource } from "./config-command.ts";
 
 /**
  * `paceline config edit`: opens the active definition in an editor until it is valid or the user
@@ -30,7 +31,7 @@ export async function editConfig(context: CliContext, options: ApplyOptions): Pr
     }
     keep = true;
     const code = await applySource(context, source, { ...options, base: inForce.version });
-    keep = code !== EXIT.ok;
+    keep = code !== EXIT.ok || options.dryRun === true;
     return code;
   } catch (error) {
     keep = true;

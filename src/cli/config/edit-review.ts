@@ -1,4 +1,5 @@
 import { loadDefinition } from "../../config/load-definition.ts";
+import { findRenames } from "../../config/rename/find-renames.ts";
 import { definitionSecrets } from "../../config/yaml/definition-secrets.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type {
@@ -8,6 +9,7 @@ import type {
 } from "../../model/agents/resource-check.ts";
 import { confirmStoppedCommand } from "../../model/agents/stop-block.ts";
 import type { Diagnostic } from "../../model/definition/diagnostic.ts";
+import { newNames } from "../../model/definition/rename.ts";
 import { SecretValues } from "../../model/definition/secret-values.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { checkWarningLines } from "../../views/explain/resource-checks-view.ts";
@@ -22,11 +24,17 @@ import { reviewSettings } from "./setting-review.ts";
 
 export interface EditReview {
   readonly checks: readonly ResourceCheck[];
+  /** The new name of each resource that the edit renames. */
+  readonly newNames: ReadonlyMap<string, string>;
   /** Whether a node found a problem, or the text has a warning that the definition in force does not have. */
   hasNewWarning(): Promise<boolean>;
 }
 
-const NOTHING_TO_REVIEW: EditReview = { checks: [], hasNewWarning: async () => false };
+const NOTHING_TO_REVIEW: EditReview = {
+  checks: [],
+  newNames: new Map(),
+  hasNewWarning: async () => false,
+};
 
 /**
  * Has the nodes check the new and changed resources and checks of a valid definition, and prints their warnings. Throws if the
@@ -44,7 +52,9 @@ export async function reviewEdit(context: CliContext, source: CheckedSource): Pr
     const known = new Set((await withLocalWarnings(context, inForce)).diagnostics.map(identityOf));
     return source.diagnostics.some((each) => !known.has(identityOf(each)));
   };
-  return { checks, hasNewWarning };
+  const renames =
+    inForce.definition && source.definition && findRenames(inForce.definition, source.definition);
+  return { checks, newNames: newNames(renames ?? [], "resource"), hasNewWarning };
 }
 
 /** Like `reviewEdit`, for an earlier version. It also prints the warnings about that text. */

@@ -1,7 +1,12 @@
 import type { Command } from "commander";
-import { type CommandMaker, commandGroup } from "../common/command-maker.ts";
-import { REVERT, readCount, WAIT, YES } from "../common/program-options.ts";
-import type { ApplyOptions } from "./config-command.ts";
+import { type CommandMaker, commandGroup, type OptionSpec } from "../common/command-maker.ts";
+import { DRY_RUN, REVERT, readCount, WAIT, YES } from "../common/program-options.ts";
+import type { ApplyOptions } from "./carry-out.ts";
+
+const COMMENT: OptionSpec = [
+  "--comment <text>",
+  "a description of the change, kept in the history",
+];
 
 const load = () => import("./config-command.ts");
 
@@ -41,9 +46,9 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "make a file the definition of the whole cluster",
     async (context, [file], options) => (await load()).applyConfig(context, file, options),
     [
-      ["--comment <text>", "a description of the change, kept in the history"],
+      COMMENT,
       ["--base <version>", "refuse unless this version is in force", readCount],
-      ["--dry-run", "only show what would change"],
+      DRY_RUN,
       YES,
       WAIT,
       REVERT,
@@ -67,7 +72,7 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "rollback <version>",
     "restore an earlier definition",
     async (context, [version], options) => (await load()).rollback(context, version, options),
-    [["--dry-run", "only show what would change"], YES, WAIT],
+    [DRY_RUN, YES, WAIT],
   );
   maker.add<ApplyOptions>(
     config,
@@ -75,16 +80,16 @@ export function addConfigCommands(program: Command, maker: CommandMaker): void {
     "edit the definition in force with $EDITOR, check it, apply it",
     async (context, _args, options) =>
       (await import("./config-edit.ts")).editConfig(context, options),
-    [["--comment <text>", "a description of the change, kept in the history"], YES, WAIT, REVERT],
+    [COMMENT, DRY_RUN, YES, WAIT, REVERT],
   );
 }
 
 function addSetOffline(config: Command, maker: CommandMaker): void {
-  maker.add<{ stateDir?: string }>(
+  maker.add<{ stateDir?: string; dryRun?: boolean }>(
     config,
     "set-offline <name=value...>",
     "change the port or the key's path on this node, while all daemons are stopped",
     async (...call) => (await import("./set-offline-command.ts")).setOffline(...call),
-    [["--state-dir <dir>", "the daemon's state directory (default: /var/lib/paceline)"]],
+    [["--state-dir <dir>", "the daemon's state directory (default: /var/lib/paceline)"], DRY_RUN],
   );
 }

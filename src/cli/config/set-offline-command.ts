@@ -16,6 +16,7 @@ import {
 import { type CliContext, printJson } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import { showDryRun } from "../common/dry-run.ts";
 
 /** Stands in for the definition on a node that has no copy of it. */
 const SAMPLE = "cluster: sample\nnodes: { node1: 10.0.0.1 }\n";
@@ -24,7 +25,10 @@ const SAMPLE = "cluster: sample\nnodes: { node1: 10.0.0.1 }\n";
 export async function setOffline(
   context: CliContext,
   words: readonly string[],
-  { stateDir = "/var/lib/paceline" }: { readonly stateDir?: string },
+  {
+    stateDir = "/var/lib/paceline",
+    dryRun,
+  }: { readonly stateDir?: string; readonly dryRun?: boolean },
 ): Promise<ExitCode> {
   const given: StoppedValues = Object.fromEntries(words.map(readPair));
   if (!existsSync(stateDir)) {
@@ -44,6 +48,12 @@ export async function setOffline(
   }
   try {
     const values = validated(stateDir, given);
+    if (dryRun === true) {
+      const effects = Object.entries(values).map(
+        ([name, value]) => `${name} is ${value} on this node`,
+      );
+      return showDryRun(context, effects);
+    }
     writeOfflineSettings(stateDir, { ...readOfflineSettings(stateDir), ...values });
     if (context.json) printJson(context, values);
     else

@@ -3,7 +3,8 @@ import { type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError, shownError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { checkBytes, definitionToEdit } from "../common/definition-source.ts";
-import { type ApplyOptions, type ApplySteps, applySource } from "../config/config-command.ts";
+import type { ApplyOptions, ApplySteps } from "../config/carry-out.ts";
+import { applySource } from "../config/config-command.ts";
 import { type BatchOptions, openBatch } from "./batch-file.ts";
 import { DefinitionDraft } from "./definition-draft.ts";
 
@@ -28,7 +29,9 @@ export async function editDefinition(
   context: CliContext,
   options: ApplyOptions,
   comment: string,
-  edit: ((draft: DefinitionDraft) => ApplySteps) | ((draft: DefinitionDraft) => void),
+  edit:
+    | ((draft: DefinitionDraft) => ApplySteps | Promise<ApplySteps>)
+    | ((draft: DefinitionDraft) => void),
 ): Promise<ExitCode> {
   const { text, version: base } = await definitionToEdit(context);
   const draft = new DefinitionDraft(text);
@@ -39,7 +42,7 @@ export async function editDefinition(
       CONFLICT_HINT,
     );
   }
-  const steps = { ...(edit(draft) ?? {}), editedText: text };
+  const steps = { ...((await edit(draft)) ?? {}), editedText: text };
   const source = checkBytes(Buffer.from(draft.save()), "(edited definition)");
   try {
     return await applySource(context, source, { comment, ...options, base }, steps);

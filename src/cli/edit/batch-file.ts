@@ -13,8 +13,9 @@ import {
   definitionToEdit,
   readDefinition,
 } from "../common/definition-source.ts";
+import type { ApplyOptions } from "../config/carry-out.ts";
 import { checkConfig, checkSource, showDiagnostics } from "../config/config-check.ts";
-import { type ApplyOptions, applySource } from "../config/config-command.ts";
+import { applySource } from "../config/config-command.ts";
 import { DefinitionDraft, loadBatch } from "./definition-draft.ts";
 
 /* A batch, as in pcs: `cluster cib FILE`, edits with `-f FILE`, and `cluster cib-push FILE`. The file is a definition. */

@@ -1,14 +1,14 @@
 import { hostname } from "node:os";
 import { setPairs } from "../../config/edit/plain-edits.ts";
 import { isUnreachable } from "../../model/text/status-words.ts";
-import { type CliContext, confirm, printJson, withClient } from "../common/cli-context.ts";
+import { type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
-import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
+import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { verifyHealthy } from "../common/health-verdict.ts";
 import type { Verify } from "../common/override-change.ts";
-import type { ApplyOptions } from "../config/config-command.ts";
-import { hasSystemd, systemctl } from "../setup/service-manager.ts";
+import type { ApplyOptions } from "../config/carry-out.ts";
 import { editDefinition, STOP_WAIT_MS } from "./apply-draft.ts";
+import { controlService } from "./local-service.ts";
 
 export interface ClusterOptions extends ApplyOptions {
   readonly all?: boolean;
@@ -80,32 +80,3 @@ const verifyAllStarted: Verify = (report) => {
   const hint = "it was set again, or by an agent with crm_attribute";
   return new CliError("NOT_REACHED", "stop-all-resources is still set", hint);
 };
-
-async function controlService(
-  context: CliContext,
-  verb: "stop" | "start",
-  { yes, dryRun }: ClusterOptions,
-): Promise<ExitCode> {
-  const command = `systemctl ${verb} paceline`;
-  if (context.runDir !== "/run/paceline" || !hasSystemd() || dryRun === true) {
-    const obstacle = dryRun === true ? "has no dry run" : "does not control this daemon";
-    const message = `without --all, this means only the local node: ${command}, which ${obstacle}`;
-    throw usageError(message, `for the resources of all nodes: paceline cluster ${verb} --all`);
-  }
-  const question = "This node leaves the cluster, and its resources move away. Continue?";
-  if (verb === "stop" && context.interactive && !(await confirm(context, question, yes === true))) {
-    context.err("nothing was done\n");
-    return EXIT.failed;
-  }
-  if (!(await systemctl(verb, "paceline"))) {
-    throw new CliError(
-      "SERVICE_FAILED",
-      `${command} failed`,
-      "it needs root; for other causes, see: journalctl -u paceline",
-    );
-  }
-  const service = verb === "stop" ? "stopped" : "started";
-  if (context.json) printJson(context, { service });
-  else context.out(`paceline is ${service} on this node\n`);
-  return EXIT.ok;
-}

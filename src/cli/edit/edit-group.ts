@@ -6,7 +6,7 @@ import {
   commandGroup,
   type OptionSpec,
 } from "../common/command-maker.ts";
-import { readCount, WAIT, YES } from "../common/program-options.ts";
+import { DRY_RUN, readCount, WAIT, YES } from "../common/program-options.ts";
 import type { ClusterOptions } from "./cluster-command.ts";
 import type { DefinitionPart } from "./definition-listings.ts";
 import type { AddNodeOptions } from "./node-edit-commands.ts";
@@ -17,7 +17,7 @@ export type Edit = Action<ClusterOptions & AddNodeOptions & EditOptions>;
 const APPLY: readonly OptionSpec[] = [
   ["--comment <text>", "a description of the change, kept in the history"],
   ["--base <version>", "refuse unless this version is in force", readCount],
-  ["--dry-run", "only show what would change"],
+  DRY_RUN,
   YES,
   WAIT,
 ];

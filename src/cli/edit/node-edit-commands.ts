@@ -8,7 +8,7 @@ import { type CliContext, printJson, withClient } from "../common/cli-context.ts
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { knownNode } from "../common/report-names.ts";
-import type { ApplyOptions } from "../config/config-command.ts";
+import type { ApplyOptions } from "../config/carry-out.ts";
 import { asRoot } from "../setup/install-command.ts";
 import { ENABLE_SERVICE, joinStep, writeJoinFile } from "../setup/join-file.ts";
 import { editDefinition } from "./apply-draft.ts";

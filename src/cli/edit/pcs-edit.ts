@@ -9,7 +9,7 @@ import type { CliContext } from "../common/cli-context.ts";
 import { usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { waitMs } from "../common/program-options.ts";
-import type { ApplyOptions } from "../config/config-command.ts";
+import type { ApplyOptions } from "../config/carry-out.ts";
 import { editDefinition, STOP_WAIT_MS } from "./apply-draft.ts";
 import { type BatchOptions, editBatch } from "./batch-file.ts";
 import type { DefinitionDraft } from "./definition-draft.ts";
@@ -34,10 +34,10 @@ export async function runEdit(
     const before = structuredClone(draft.values);
     const { name, words: ids } = edit(draft);
     if (name === "resource remove")
-      return { commit: afterStopping(context, ids, waitMs(options) ?? STOP_WAIT_MS) };
+      return { stops: ids, commit: afterStopping(context, ids, waitMs(options) ?? STOP_WAIT_MS) };
     if (name === "resource enable" || name === "resource disable")
       return switchSteps(context, draft.values, ids, name === "resource enable");
-    return keepingOverrides(before, draft.values);
+    return keepingOverrides(context, before, draft.values);
   });
 }
 

@@ -8,7 +8,7 @@ import { resourceTraits } from "../../model/succession/resource-traits.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
-import type { ApplyOptions } from "../config/config-command.ts";
+import type { ApplyOptions } from "../config/carry-out.ts";
 import { editDefinition } from "./apply-draft.ts";
 import type { DefinitionDraft } from "./definition-draft.ts";
 

@@ -9,7 +9,7 @@ import { overrideFor } from "../common/override-change.ts";
 import { rowsOf } from "../common/report-names.ts";
 import { verifyStopped } from "../common/resource-verdicts.ts";
 import { settle } from "../common/settle.ts";
-import type { ApplySteps } from "../config/config-command.ts";
+import type { ApplySteps } from "../config/carry-out.ts";
 
 /** Stops several running instances before they are removed, so that a failed stop deletes nothing. */
 export function afterStopping(

@@ -8,6 +8,7 @@ import { listed } from "../../model/text/obstacles.ts";
 import { type ChangePlan, refuse, warn } from "../common/change-plan.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
+import { quorumWithout } from "../common/expected-quorum.ts";
 import { verifyNodeEmpty } from "../common/node-verdicts.ts";
 import type { Verify } from "../common/override-change.ts";
 import type { PlanOptions } from "../common/program-options.ts";
@@ -105,23 +106,14 @@ function commitGaps(limits: DefinedLimits, plan: ChangePlan, node: string): Gap[
 
 /** Other drained nodes count as off, because they have the same promise. */
 function quorumGap(limits: DefinedLimits, report: StatusReport, node: string): Gap[] {
-  const { nodes, quorum, overrides } = report;
+  const { nodes, overrides } = report;
   const present = nodes.filter(isMember);
   if (!present.some(({ name }) => name === node)) return [];
   const drained = overrides.flatMap(({ purpose, target }) => (purpose === "drain" ? target : []));
   const leaving = present.flatMap(({ name, why }) =>
     name === node || drained.includes(name) || why?.code === "LEAVING" ? name : [],
   );
-  const absent = nodes.filter((each) => !isMember(each));
-  const isOff = absent.filter(({ why }) => why?.code === "LEFT" || why?.code === "FENCED");
-  // With `last-man-standing`, the votes of absent nodes are no longer expected.
-  const excused = quorum.expected === quorum.votes ? absent : [];
-  const { quorate, votes, needed } = limits.quorum({
-    members: new Set(present.flatMap(({ name }) => (leaving.includes(name) ? [] : name))),
-    dismissed: new Set([...leaving, ...isOff.map(({ name }) => name)]),
-    excused: new Set(excused.map(({ name }) => name)),
-    tieBreak: quorum.tieBreaker?.state === "failing" ? "unknown" : "granted",
-  });
+  const { quorate, votes, needed } = quorumWithout(limits, report, leaving);
   if (quorate) return [];
   const effect = `the cluster would lose quorum (${votes} of the ${needed} votes that it needs)`;
   return [{ effect, isInherent: !limits.quorum({ dismissed: new Set([node]) }).quorate }];

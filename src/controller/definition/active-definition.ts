@@ -253,8 +253,14 @@ export class ActiveDefinition {
   }
 
   /** The policy that would result from another definition with the current overrides. */
-  withDefinition(cib: Cib, definition: Definition, wall: WallTime): PolicyDefinition {
-    return applyOverrides(this.#live(cib, definition), cib.overrides, wall).policy;
+  withDefinition(
+    cib: Cib,
+    definition: Definition,
+    wall: WallTime,
+    removed: readonly string[] = [],
+  ): PolicyDefinition {
+    const overrides = cib.overrides.filter(({ id }) => !removed.includes(id));
+    return applyOverrides(this.#live({ ...cib, overrides }, definition), overrides, wall).policy;
   }
 
   /** The id of a resource and the ids of its primitives. */

@@ -60,7 +60,7 @@ export class DefinitionRequests {
         differences,
       };
       this.#requests.whatIf(
-        { policy: ports.withDefinition(definition, carry) },
+        { policy: ports.withDefinition(definition, carry, request.withoutOverrides) },
         respond,
         (plan) => {
           const whole = { ...report, changes: plan?.summary ?? [] };

@@ -42,7 +42,11 @@ export interface RequestPorts {
   forecastKey(): string | undefined;
   /** The policy with one more override, and without those whose ids are `removed`. */
   withOverride(override: Override | undefined, removed?: readonly string[]): PolicyDefinition;
-  withDefinition(definition: Definition, carry?: CarryOver): PolicyDefinition;
+  withDefinition(
+    definition: Definition,
+    carry?: CarryOver,
+    removed?: readonly string[],
+  ): PolicyDefinition;
   /** The reason why the running cluster cannot change to these settings, if any. */
   refuseSettings(definition: Definition): ControlFailure | undefined;
   settled(): boolean;

@@ -25,6 +25,8 @@ export type ControlRequest =
       /** Refused with CONFLICT unless this is the version in force. */
       readonly baseVersion?: number;
       readonly revertOnFailure?: boolean;
+      /** The overrides that the caller removes right after the commit, and that the plan ignores. Since 0.5. */
+      readonly withoutOverrides?: readonly string[];
       /** Only validate and plan, change nothing. */
       readonly dryRun?: boolean;
     }
