@@ -112,6 +112,14 @@ describe.skipIf(lacks(ROOT_USER))("control from the status page", () => {
     expect(body).toContain("vip would move to n2, which is not ready");
   });
 
+  test("a move is made only if the resource would move", async () => {
+    const move = { action: "migrate", target: "vip", preview: false };
+    const { status, body } = await post({ ...move, node: "n3" });
+    expect([status, methods()]).toEqual([409, ["status", "what-if"]]);
+    expect(body).toContain("vip cannot move to n3");
+    expect((await post({ ...move, node: "n2" })).status).toBe(200);
+  });
+
   test("a wrong token does nothing, costs time, and is not written down", async () => {
     const wrong = { Authorization: "Bearer wrong-but-long-enough" };
     expect((await post(STANDBY, wrong)).status).toBe(401);
