@@ -218,6 +218,8 @@ describe("limits", () => {
     ["pcs", `A=xxxxxxxxxx\n${repeated(32, () => "A=$A$A")}${PCS}`, ":17: variables expand"],
     ["pcs", repeated(10_001, (i) => `pcs resource create r${i} Dummy`), ":10001: more than"],
     ["crm", repeated(10_001, (i) => `primitive r${i} Dummy`), ":10001: more than"],
+    ["crm", "true;".repeat(50_001), "more than 50000 commands"],
+    ["crm", `${repeated(1_000, () => "sh <<END")}END`, "more than 200000 lines"],
     ["haresources", repeated(5_001, () => "a 10.0.0.1"), ":5001: more than"],
     ["ldirectord", repeated(1_001, () => virtual()), "more than 1000 services"],
     ["rgmanager", rgmanager(repeated(1_001, () => SERVICE)), ":1001: more than"],

@@ -28,10 +28,14 @@ function isNamed(name: string | undefined): (pair: XmlElement) => boolean {
 /** Adds parts to a block. A later value replaces an earlier one. */
 export function merged(block: XmlElement, parts: readonly XmlElement[]): XmlElement {
   const keyOf = (each: XmlElement) => (each.name === "nvpair" && attribute(each, "name")) || each;
-  const all = new Map(block.children.toReversed().map((each) => [keyOf(each), each]));
-  const result = new Map(block.children.map((each) => [keyOf(each), all.get(keyOf(each))!]));
-  for (const each of parts) result.set(keyOf(each), each);
-  return { ...block, children: [...result.values()] };
+  const added = new Map(parts.map((each) => [keyOf(each), each]));
+  const kept = block.children.map((each) => {
+    const key = keyOf(each);
+    const later = added.get(key);
+    if (later !== undefined) added.delete(key);
+    return later ?? each;
+  });
+  return { ...block, children: [...kept, ...added.values()] };
 }
 
 /** Sets a value wherever the name occurs, or else in the first block without a rule. */

@@ -46,6 +46,8 @@ const PROMPT =
 const CALL_START = /(?:sudo +)?(?:\/\S*\/)?(?:pcs|crm)(?= |\n)/y;
 const CONTINUATION =
   /^([a-z][\w-]*=|OCF_|--|(clone|promotable|then|with|rule|params|attributes|utilization)$|set [^+-])/;
+/** The most commands of any program. */
+const COMMANDS_MAX = 50_000;
 /** These run their standard input as a script. */
 const RUNS_INPUT = /^(|(ba|da|k|z|s)?sh|su)$/;
 
@@ -83,6 +85,7 @@ class ScriptReader {
   /** The operator that ended the previous line. */
   #operator = "";
   #count = 0;
+  #seen = 0;
   #followsCall = false;
   /** The start of the current line, and its end with all here-documents. */
   #start = 0;
@@ -122,8 +125,9 @@ class ScriptReader {
     const hash = matchAt(/# */y, text, at).length;
     if (this.#isHashPrompt && this.#isTyped(at + hash)) at += hash;
     const line = matchAt(/.*/y, text, at);
-    // Only the quotes of a call may span lines, since prose contains apostrophes.
-    const mayContinue = matchAt(CALL_START, text, at) !== "" || line.endsWith("\\");
+    // Outside a script, only the quotes of a call may span lines, since prose contains apostrophes.
+    const mayContinue =
+      text.startsWith("#!") || matchAt(CALL_START, text, at) !== "" || line.endsWith("\\");
     const source = mayContinue ? text : text.slice(0, at + line.length);
     const { commands, end } = splitLine(source, at, this.#operator);
     const comment = matchAt(/.*/y, text, end);
@@ -145,6 +149,12 @@ class ScriptReader {
   #command(written: WrittenCommand): void {
     const offset = this.#start;
     const { before, after } = written;
+    if (++this.#seen > COMMANDS_MAX)
+      throw ImportRefusal.at(
+        this.#text,
+        offset,
+        `more than ${COMMANDS_MAX} commands or lines of text`,
+      );
     const isAlternative = before === "||" || (before === "&&" && !this.#followsCall);
     const placed = this.#blocks.place(written.words, isAlternative);
     const { isConditional, isInSubshell } = placed;

@@ -21,6 +21,8 @@ export function isPcsQuery(words: readonly string[]): boolean {
 const PCS_LEVELS =
   /^(resource|stonith|constraint|property|cluster|node|tag|alert|acl|quorum|qdevice|booth|config|dr|cib)$/;
 
+/** A text with more is not examined, and counts as a call. */
+const MENTIONS_MAX = 10;
 const SHELL_NAME = /(?<![\w.-])(pcs|crm)(?:\}?["']?(?=[\s\\]|$))/g;
 const OTHER_TOOL =
   /(?<![\w.-]|via )(crm_(?:attribute|resource|standby|ticket|shadow|master)|cibadmin|cibsecret|stonith_admin|attrd_updater)["']?[ \t]+(?=[-$"]|set|stash|delete)/g;
@@ -56,7 +58,9 @@ export function isChange(shell: ClusterShell, all: readonly string[], isFed = fa
 /** Returns the first tool with which a text may change a cluster, wherever the call stands in it. */
 export function toolCalledIn(text: string, isFed = false): string | undefined {
   const isProse = /^\s*(echo |printf |[A-Z][a-z]*[\s,:]|[*-] |\d+\. )/.test(text);
+  let count = 0;
   for (const { 0: whole, 1: shell, index } of text.matchAll(SHELL_NAME)) {
+    if (++count > MENTIONS_MAX) return shell;
     const words = wordsAfter(text, index + whole.length);
     if (isProse && !words.some((word) => IN_PROSE.test(word))) continue;
     if (isChange(shell as ClusterShell, words, isFed)) return shell;
