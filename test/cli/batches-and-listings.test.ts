@@ -48,16 +48,16 @@ test("an edit prints only the warnings that it causes", async () => {
   const create = async (id: string) =>
     (await run(`resource create ${id} vip ip=10.0.0.${100 + id.length}/24`)).err;
   const serveApplied = () => serve(7, (applied().at(-1) as { text: string }).text);
-  expect(await create("a")).not.toContain("split");
+  expect(await create("a")).not.toContain("lose each other");
   serveApplied();
-  expect((await run("property unset no-quorum-policy")).err).toContain("split");
+  expect((await run("property unset no-quorum-policy")).err).toContain("lose each other");
   serveApplied();
-  expect(await create("bb")).not.toContain("split");
+  expect(await create("bb")).not.toContain("lose each other");
   await run(`cluster cib ${file}`);
   await inFile("resource disable a");
-  expect((await run(`cluster cib-push ${file}`)).err).not.toContain("split");
+  expect((await run(`cluster cib-push ${file}`)).err).not.toContain("lose each other");
   expect(applied()).toHaveLength(4);
-  expect((await run("cluster verify")).err).toContain("split");
+  expect((await run("cluster verify")).err).toContain("lose each other");
 });
 
 describe("a batch", () => {
