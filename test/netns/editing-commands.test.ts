@@ -28,6 +28,8 @@ describe.skipIf(lacks(NAMESPACES))("editing a running cluster", { timeout: 120_0
   beforeAll(async () => {
     lab = new Lab({ nodes: ["node1", "node2", "node3"], definition: DEFINITION });
     pair = lab.nodes.slice(0, 2);
+    await pair[1]!.exec("ip", "address", "add", "10.77.0.52/24", "dev", "eth0");
+    await pair[1]!.exec("ip", "route", "add", "10.99.0.0/24", "via", "10.77.0.53");
     for (const node of pair) node.start();
     await formed(pair);
   }, 120_000);
@@ -40,6 +42,16 @@ describe.skipIf(lacks(NAMESPACES))("editing a running cluster", { timeout: 120_0
     await must("constraint location shop rule score=500 site eq main --wait");
     expect(await places()).toEqual(["node2", "node2"]);
     expect(await must("config show")).toContain("editing # a comment\n");
+  });
+
+  test.each([
+    ["10.77.0.52/24", /on node2: the host already has 10.77.0.52 on eth0: .* would remove it/],
+    ["10.77.0.53/24", /on node2: 10.77.0.53 is a gateway/],
+    ["10.78.0.9/24", /on node1, node2: 10.78.0.9 is in no subnet/],
+    ["10.77.0.99/24", /^$/],
+  ])("compares the new address %s with the network of each node", async (ip, warning) => {
+    const { err } = await run(`resource create ip vip ip=${ip} --dry-run`);
+    expect(err).toMatch(warning);
   });
 
   test("stops and starts all resources", async () => {
