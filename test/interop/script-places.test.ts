@@ -50,6 +50,9 @@ describe.each(["crm", "pcs"] as const)("a command of %s", (shell) => {
     "case $1 in\n  x|y) CALL;;\nesac",
     "make() { CALL; }\nmake",
     "function make {\n  CALL\n}",
+    "true || exit 1\nCALL",
+    "(exit 0)\nCALL",
+    "ssh node1 <<END\nexit\nEND\nCALL",
     "{ CALL; }",
     "(CALL)",
     "( cd /tmp && CALL ) >log",
@@ -66,6 +69,7 @@ describe.each(["crm", "pcs"] as const)("a command of %s", (shell) => {
   });
 
   test.each([
+    "exit 0\nCALL",
     "out=$(CALL)",
     'out="$(CALL 2>&1)"',
     "echo `CALL`",

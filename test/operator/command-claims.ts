@@ -10,7 +10,10 @@ const writersOf = (site: Site, name: string): string =>
 
 /** Every sentence with which a waiting command may end, and its meaning for the machines. */
 const CLAIMS: readonly Claim[] = [
-  [/^(?!nothing)(\w+) (?:is|runs) on (\w+)$/, (site, name, node) => writersOf(site, name!) === node],
+  [
+    /^(?!nothing)(\w+) (?:is|runs) on (\w+)$/,
+    (site, name, node) => writersOf(site, name!) === node,
+  ],
   [/^(\w+) is stopped$/, (site, name) => writersOf(site, name!) === ""],
   [/^(\w+) is fine$/, (site, name) => writersOf(site, name!) !== ""],
   [/^(\w+) is online$/, (site, node) => site.hasDaemon(node!)],

@@ -91,6 +91,9 @@ class ScriptReader {
   #start = 0;
   #end = -1;
   #lastCallEnd = -2;
+  /** The end of the last here-document that another shell runs. */
+  #innerEnd = -1;
+  #hasExited = false;
 
   constructor(text: string, dialect: ScriptDialect, isHashPrompt: boolean, notes: Notes) {
     this.#text = text;
@@ -173,7 +176,11 @@ class ScriptReader {
       (delimiter === undefined ? undefined : this.#document(delimiter, isScript)) ??
       this.#otherInput(before, source, isOwn ? rest : []);
     if (name === "cat" || name === "tee") this.#passOn(input, after, target ?? rest.at(-1));
-    if (isOwn) {
+    const isCertain = !isConditional && !isInSubshell && before !== "|" && offset > this.#innerEnd;
+    this.#hasExited ||= name === "exit" && isCertain && this.#text.startsWith("#!");
+    if (isOwn && this.#hasExited)
+      this.#notes.lose(offset, "this line is left out: the script exits before it");
+    else if (isOwn) {
       // The name of a CIB file need not be literal.
       const own =
         name === "pcs" ? rest.filter((_, i) => ![rest[i], rest[i - 1]].includes("-f")) : rest;
@@ -238,7 +245,10 @@ class ScriptReader {
   #document(delimiter: string, isScript: boolean): readonly InputLine[] | undefined {
     const found = this.#documents.read(delimiter, this.#end);
     if (found === undefined) return undefined;
-    if (isScript && !this.#text.slice(this.#end, found.end).includes("\\$")) return undefined;
+    if (isScript && !this.#text.slice(this.#end, found.end).includes("\\$")) {
+      this.#innerEnd = found.end;
+      return undefined;
+    }
     this.#end = found.end;
     this.#unread.add(found.lines);
     return found.lines;
