@@ -1,5 +1,4 @@
-import { EXECUTION } from "../model/agents/exit-code.ts";
-import type { LocalStatus, OwnOperation } from "../model/agents/operation.ts";
+import type { LocalStatus } from "../model/agents/operation.ts";
 import type { TransitionReport } from "../model/reports/status-report.ts";
 import { hasChecks } from "./host/first-checks.ts";
 import type { NodeParts } from "./node-parts.ts";
@@ -15,24 +14,10 @@ export function isAtRest(parts: NodeParts): boolean {
   return settled && memberWork(parts).length === 0 && !awaitsChecks(parts);
 }
 
-/** The operations that members have begun by themselves, and the first monitors that an earlier DC ordered. */
+/** The operations that members have begun by themselves. */
 export function memberWork({ planning }: NodeParts): TransitionReport["running"] {
-  return statusesOf(planning).flatMap((status) =>
-    [...(status.ownWork ?? []), ...firstMonitors(status)].map((each) => ({
-      ...each,
-      node: status.node,
-    })),
-  );
-}
-
-function firstMonitors({ inFlight, history }: LocalStatus): OwnOperation[] {
-  if (inFlight.length === 0) return [];
-  return history.flatMap(({ resource, operations }) =>
-    operations.flatMap(({ operation, status, transitionKey = "", lastRun = 0, timeoutMs = 0 }) =>
-      status === EXECUTION.pending && inFlight.includes(transitionKey)
-        ? { operation, resource, since: lastRun * 1_000, timeoutMs }
-        : [],
-    ),
+  return statusesOf(planning).flatMap(({ node, ownWork = [] }) =>
+    ownWork.map((each) => ({ ...each, node })),
   );
 }
 
