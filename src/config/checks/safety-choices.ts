@@ -42,7 +42,8 @@ const ADDRESS_AGENTS = [
   "dummy",
 ];
 
-const DECIDE_SPLIT = "add a witness, a tie-breaker or fencing (paceline help quorum)";
+const DECIDE_SPLIT =
+  "add fencing, a node with role: witness, quorum: { arbiter: ADDRESS } or quorum: { auto-tie-breaker: true }";
 
 /**
  * Chooses the safety settings that the definition omits. Fencing is enabled if devices exist. Two
@@ -207,7 +208,7 @@ function splitFindings(facts: SafetyFacts): SafetyFinding[] {
       hint: withList("choose one of these", [
         DECIDE_SPLIT,
         "let both sides stop, with properties: { no-quorum-policy: stop }",
-        mark && `${mark}, and write no-quorum-policy: ignore (both continue)`,
+        mark && `${mark} and write no-quorum-policy: ignore (both continue)`,
       ]),
     },
   ];
