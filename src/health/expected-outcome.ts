@@ -46,23 +46,37 @@ function mayLead({ resources }: StatusReport, primitive: string, node: string): 
 /** One row for each primitive that serves clients now. */
 export function servingRows(report: StatusReport): ResourceReport[] {
   const down = unserved(report.resources, report);
-  const rows = report.resources.filter(
-    ({ resource, orphan, targetRole }) =>
-      !orphan && targetRole !== "Stopped" && !down.includes(resource),
-  );
+  return wantedRows(report).filter(({ resource }) => !down.includes(resource));
+}
+
+function wantedRows({ resources }: StatusReport): ResourceReport[] {
+  const rows = resources.filter(({ orphan, targetRole }) => !orphan && targetRole !== "Stopped");
   return [...new Map(rows.map((row) => [row.resource, row])).values()];
 }
 
-/** The serving primitives that would run nowhere after the changes, or lose their promoted instance. */
-export function stoppedBy(report: StatusReport, changes: readonly SummaryRow[]): ResourceReport[] {
+/** One row for each wanted primitive that would be active after the changes, in the role that serves clients. */
+export function servingAfter(
+  report: StatusReport,
+  changes: readonly SummaryRow[],
+): ResourceReport[] {
   const after = instancesAfter(report, changes);
   const running = new Set(after.map(({ resource }) => resource));
   const promoted = new Set(
     after.flatMap(({ resource, isPromoted }) => (isPromoted ? resource : [])),
   );
-  return servingRows(report).filter(({ resource, promotable, targetRole }) =>
-    promotable && targetRole !== "Unpromoted" ? !promoted.has(resource) : !running.has(resource),
+  return wantedRows(report).filter(({ resource, promotable, targetRole }) =>
+    (promotable && targetRole !== "Unpromoted" ? promoted : running).has(resource),
   );
+}
+
+/** Those of `serving` that would run nowhere after the changes, or lose their promoted instance. */
+export function stoppedBy(
+  report: StatusReport,
+  changes: readonly SummaryRow[],
+  serving = servingRows(report),
+): ResourceReport[] {
+  const kept = new Set(servingAfter(report, changes).map(({ resource }) => resource));
+  return serving.filter(({ resource }) => !kept.has(resource));
 }
 
 /** `web would run nowhere`, or `db would have no primary`. */
@@ -74,20 +88,21 @@ export function outageWords(stopped: readonly ResourceReport[]): string {
   return [...clause(true, "have no primary"), ...clause(false, "run nowhere")].join(", and ");
 }
 
-/** Whether a move or a ban leaves its resource where it asks. One that is meant to be stopped moves when it starts. */
+/** Whether a move leaves its resource active where it asks. One that is meant to be stopped moves when it starts. */
 export function isPlacedAsAsked(
   report: StatusReport,
   changes: readonly SummaryRow[],
   { kind, target, node, role }: Pick<Override, "kind" | "target" | "node" | "role">,
 ): boolean {
-  const there = instancesAfter(report, changes).filter(
-    (each) =>
-      each.node === node && (role === undefined || each.isPromoted === (role === "Promoted")),
-  );
   const wanted = report.resources.filter(
     (row) => [row.resource, row.group, row.clone].includes(target) && row.targetRole !== "Stopped",
   );
   // A group has moved even if its last members cannot start.
-  const isThere = wanted.some(({ resource }) => there.some((each) => each.resource === resource));
-  return wanted.length === 0 || isThere === (kind === "migrate");
+  const active = instancesAfter(report, changes).filter(
+    (each) =>
+      wanted.some(({ resource }) => resource === each.resource) &&
+      (role === undefined || each.isPromoted === (role === "Promoted")),
+  );
+  const isThere = active.some((each) => each.node === node);
+  return wanted.length === 0 || (active.length > 0 && isThere === (kind === "migrate"));
 }

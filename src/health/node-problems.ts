@@ -1,6 +1,6 @@
 import type { Contact, NodeReason } from "../model/reports/status-codes.ts";
 import type { NodeReport, StatusReport } from "../model/reports/status-report.ts";
-import { contactAdvice } from "../model/text/contact-words.ts";
+import { contactAdvice, contactWords } from "../model/text/contact-words.ts";
 import { nodeList, nodeWords } from "../model/text/status-words.ts";
 import type { Problem } from "./problem.ts";
 import { problem } from "./problem.ts";
@@ -28,13 +28,21 @@ export function nodeProblems(row: NodeReport, report: StatusReport): Problem[] {
         return [problem("NODE_OFFLINE", { node, detail }, { node, severity: "info" })];
       }
       const advice = powerAdvice(row) ?? adviceFor(row);
-      return [problem("NODE_OFFLINE", { node, detail, advice }, { node })];
+      const cause = lossCause(why) ?? detail;
+      return [problem("NODE_OFFLINE", { node, detail: cause, advice }, { node })];
     }
     case "pending":
       return [problem("NODE_JOINING", { node, detail }, { node })];
     default:
       return linkProblems(row);
   }
+}
+
+/** Only the cause of a loss that is over, since "offline" says the rest. */
+function lossCause(why: NodeReason | undefined): string | undefined {
+  if (why?.code !== "LOST" || why.mayRun || why.grace !== undefined || why.isOwnGrace)
+    return undefined;
+  return contactWords(why.contact) ?? "no heartbeat";
 }
 
 function contactOf({ why }: NodeReport): Contact | undefined {

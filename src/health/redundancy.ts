@@ -2,6 +2,7 @@ import { unreadyResources } from "../model/agents/agent-report.ts";
 import type { Override } from "../model/cluster/cib.ts";
 import { holdWords } from "../model/reports/hold-catalogue.ts";
 import type { NodeReport, ResourceReport, StatusReport } from "../model/reports/status-report.ts";
+import { listed } from "../model/text/obstacles.ts";
 import { overrideRemoval, overrideWords } from "../model/text/override-words.ts";
 import { nodeDetail } from "./node-problems.ts";
 import type { Problem } from "./problem.ts";
@@ -33,6 +34,7 @@ export function findShortfalls(report: StatusReport): Shortfall[] {
   const overrides = report.overrides
     .filter(({ kind, isStale }) => RESTRICTING.has(kind) && !isStale)
     .map((each) => ({
+      code: "BY_HAND",
       text:
         each.purpose === "drain"
           ? `${each.target} is drained, and may be switched off at any time`
@@ -59,6 +61,22 @@ export function findShortfalls(report: StatusReport): Shortfall[] {
     ...problems.filter((each) => !absent.includes(each)),
     ...[...laggingReplicas(report), ...unready, ...holds],
   ];
+}
+
+/**
+ * The resources that would find no other node after the loss of theirs, for example because an agent is not installed
+ * there. The report does not say whether a healthy cluster would have the same gap.
+ */
+export function findTakeoverGaps({ nodeLosses = [] }: StatusReport): Shortfall[] {
+  return nodeLosses.flatMap(({ node, gaps }) =>
+    gaps
+      .filter(({ cause }) => cause === "PLACEMENT" || cause === "PROMOTION")
+      .flatMap(({ resources, reason }) => {
+        const text = `the loss of ${node} would stop ${listed(resources)} (${reason})`;
+        const help = `paceline simulate --node-fail ${node}`;
+        return resources.map((resource) => ({ code: "FAILOVER_GAP", text, help, node, resource }));
+      }),
+  );
 }
 
 /** Why a node is not a member whose vote counts; undefined if it is one. */

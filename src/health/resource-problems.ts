@@ -167,8 +167,9 @@ function stoppedProblem(
   // During a transition, most stopped resources are only waiting to be started.
   const waits = isTransitionRecent(report) && !barred;
   const failed = barred && failure && { operation: failure.operation, cause: failureText(failure) };
+  const isUnplaced = resource.whyStopped?.code === "NO_NODE";
   const problemOf = (names: readonly string[]): Problem =>
-    problem("NOT_RUNNING", { names, reason, advice, ...(failed && { failed }) });
+    problem("NOT_RUNNING", { names, reason, advice, isUnplaced, ...(failed && { failed }) });
   return {
     ...problemOf([resource.id]),
     ...(waits && transient(resource, report)),
@@ -265,9 +266,10 @@ function countProblems(resource: ResourceReport, said: boolean, report: StatusRe
   // The preceding problem already gives the remedy.
   if (said && isForGood) return [];
   const until = isForGood ? "it is cleaned up" : clockText(Math.min(...ends), report.at);
-  const failures = barred.some((count) => count.count >= INFINITY_SCORE)
-    ? "a failure"
-    : `${first.count} failures`;
+  const failures =
+    first.count === 1 || barred.some((count) => count.count >= INFINITY_SCORE)
+      ? "a failure"
+      : `${first.count} failures`;
   const severity = said ? "info" : "warn";
   return [problem("KEPT_OFF", { ...resource, nodes, failures, until }, { severity })];
 }

@@ -168,7 +168,7 @@ resources:
 
     test("the hosts' own IPv6 addresses come late", async () => {
       await until("status says what is missing", async () =>
-        /vip6 .*does not run.*(\n +- .*)*no interface has a route to it/.test(await status()),
+        /vip6\b.*does not run.*(\n +- .*)*no interface has a route to it/.test(await status()),
       );
       for (const server of links.servers) {
         await server.exec("ip", "address", "add", `fd78::${server.index}/64`, "dev", "lan");

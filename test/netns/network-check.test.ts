@@ -114,7 +114,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       for (const node of all.nodes) node.start();
       await formed(all.nodes);
       await two.kill();
-      await missing(one, "node2", /node2 is offline: lost: its daemon crashed/);
+      await missing(one, "node2", /node2 is offline: its daemon crashed/);
       two.start();
       await formed(all.nodes);
       await two.stop();

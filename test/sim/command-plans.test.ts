@@ -211,7 +211,165 @@ describe("while a rebooted node is still off", () => {
   });
 });
 
+describe("while a resource is still starting", () => {
+  async function starting() {
+    const site = await running(2);
+    site.cluster.host("node2").world.latencyMin = 3_000;
+    await site.run("resource migrate web");
+    site.cluster.runFor(1_000);
+    return site;
+  }
+
+  test("a second move takes it back", async () => {
+    const { run, places } = await starting();
+    expect((await run("resource migrate web --wait")).exit).toBe(0);
+    expect(places()).toEqual(["node1"]);
+  });
+
+  test("a standby asks, and a drain is refused", async () => {
+    const { run } = await starting();
+    expect((await run("node standby node2", "n")).questions).toHaveLength(1);
+    expect((await run("node drain node2")).err).toContain("without node2, web would run nowhere");
+  });
+});
+
+describe("what opposes a move", () => {
+  const GROUP = { resources: `${WEB}  job: { agent: dummy }\n  both: { group: [web, job] }\n` };
+
+  test.each([
+    ["both", "job"],
+    ["job node2", "both node1"],
+    ["web", "job node1"],
+  ])("a move of %s is replaced by a move of %s in the same group", async (first, second) => {
+    const { run, places, overrides } = await running(2, GROUP);
+    await run(`resource migrate ${first} --wait`);
+    expect((await run(`resource migrate ${second} --wait`)).exit).toBe(0);
+    expect([places(), places("job"), overrides().length]).toEqual([["node1"], ["node1"], 1]);
+  });
+
+  test.each([
+    ["node maintenance node2", "paceline node ready node2"],
+    ["resource ban job node2", "paceline resource clear job"],
+  ])("after %s, the refusal names %s", async (first, remedy) => {
+    const { run } = await running(2, GROUP);
+    await run(`${first} --wait`);
+    expect((await run("resource migrate web node2")).err).toContain(remedy);
+  });
+
+  test("after a failure there, the refusals name the cleanup", async () => {
+    const resources = "  web: { agent: dummy, meta: { migration-threshold: 1 } }\n";
+    const { run, cluster } = await running(2, { resources });
+    cluster.host("node1").world.kill("web");
+    cluster.runFor(15_000);
+    expect((await run("resource migrate web")).err).toContain("paceline resource cleanup web");
+    expect((await run("node drain node2")).err).toMatch(/after a failure.*resource cleanup web/s);
+  });
+});
+
+describe("a resource that is kept stopped", () => {
+  const STOPPED = {
+    resources: "  web: { agent: dummy, meta: { target-role: Stopped } }\n",
+    location: "{ resource: web, node: node2, score: -INFINITY }",
+  };
+
+  test("is named as what keeps its dependent from starting", async () => {
+    const { run } = await running(2, {
+      resources: `${WEB}  job: { agent: dummy }\n`,
+      location: `${AT_HOME} ], order: [ { first: web, then: job }`,
+    });
+    await run("resource stop web --wait");
+    expect((await run("status")).out).toMatch(
+      /job does not run: it cannot start on node\d, because web cannot be started/,
+    );
+  });
+
+  test("starts again after a stop by hand", async () => {
+    const { run, places } = await running(2, STOPPED);
+    for (const verb of ["start", "stop", "start"])
+      expect((await run(`resource ${verb} web --wait`)).exit).toBe(0);
+    expect(places()).toEqual(["node1"]);
+  });
+
+  test("does not prevent a drain if it is pinned and was started by hand", async () => {
+    const { run } = await running(2, STOPPED);
+    await run("resource start web --wait");
+    expect(await run("node drain node1")).toMatchObject({
+      exit: 0,
+      err: "warning: web would run nowhere\n",
+    });
+  });
+});
+
+describe("a resource without a successor", () => {
+  test("closes the gate if its agent is missing on the other node", async () => {
+    const { run, cluster } = await running(2);
+    cluster.host("node2").world.faults = () => ({ kind: "fail", rc: 5, isMissing: true });
+    await run("resource cleanup web --wait");
+    const gate = await run("wait 2s --redundant");
+    expect(gate.err).toMatch(/the loss of node1 would stop web .*failed on node2/);
+    expect(gate.exit).toBe(7);
+    expect((await run("node drain node1")).err).toMatch(/- web: .*failed on node2/);
+  });
+
+  test("closes neither gate nor drain if two resources exclude each other, wherever they run", async () => {
+    const sticky = "{ agent: dummy, utilization: { cpu: 1 }, meta: { resource-stickiness: 1000 } }";
+    const { cluster } = smallCluster(1, profileOf("fencing", 2), (names) =>
+      smallDefinition(names, {
+        properties: "placement-strategy: utilization",
+        resources: `  web: ${sticky}\n  job: ${sticky}\n`,
+      }).replace(/10\.77\.0\.\d/g, "{ addresses: [$&], utilization: { cpu: 1 } }"),
+    );
+    cluster.startAll();
+    cluster.runFor(15_000);
+    const run = (command: string) => simulatedCli(cluster, "node1", command);
+    const free = cluster.hosts.find(({ world }) => !world.active().has("web"))!.name;
+    for (const command of [
+      "wait --redundant",
+      `resource migrate web ${free} --wait`,
+      "resource clear web --wait",
+      "wait --redundant",
+      "node drain node1 --dry-run",
+      "node drain node2 --dry-run",
+    ])
+      expect([command, (await run(command)).exit]).toEqual([command, 0]);
+  });
+});
+
+test("the drain of a witness depends only on the quorum", async () => {
+  const { cluster } = smallCluster(1, profileOf("fencing", 3), (names) =>
+    smallDefinition(names).replace("10.77.0.3", "{ addresses: [10.77.0.3], role: witness }"),
+  );
+  cluster.startAll();
+  cluster.runFor(15_000);
+  const run = (command: string) => simulatedCli(cluster, "node1", command);
+  expect(await run("node drain node3")).toMatchObject({
+    exit: 0,
+    out: "node3 is a witness, so nothing runs there\n",
+  });
+  await run("node drain node2");
+  expect((await run("node drain node3")).err).toMatch(/lose quorum.*paceline node online node2/s);
+});
+
+test("the cause of an outage comes before its effect", async () => {
+  const { run, cluster } = await running(3, { fencing: "", properties: "fencing-enabled: false" });
+  for (const node of ["node1", "node2"]) await run(`resource ban web ${node} --wait`);
+  await run("node standby node3 --wait");
+  cluster.host("node1").powerOff();
+  cluster.runFor(13_000);
+  const { out } = await run("status");
+  expect(out).toMatch(
+    / no node may run web, so it does not run\n +- node3: the node is in standby/,
+  );
+  expect(out).toMatch(/! node1 is offline: not heard for 1\d s\n/);
+});
+
 describe("--dry-run", () => {
+  test("of a drain says what the cluster may not move", async () => {
+    const { run } = await running(2);
+    await run("resource unmanage web --wait");
+    expect((await run("node drain node1 --dry-run")).err).toMatch(/the drain would fail.* web /);
+  });
+
   test.each([
     ["node standby node1", "node1 → node2"],
     ["node drain node1", "node1 → node2"],

@@ -85,7 +85,7 @@ describe("what is wrong", () => {
   ] as const)("a node that is %s (%j): %s", (state, why, severity) => {
     const found = findProblems(report({ nodes: [node("node1"), node("node2", { state, why })] }));
     expect(found.map((each) => each.severity)).toEqual([severity]);
-    expect(oneLine(found[0]!.text)).toContain(nodeWords(why));
+    expect(oneLine(found[0]!.text)).toContain(nodeWords(why)!.replace("lost: ", ""));
   });
 
   test("without fencing, nobody is told to confirm a fencing", () => {
@@ -265,12 +265,12 @@ test("a report without codes, as 0.1.0 gave it, is shown in the words that it ha
       "node2, node3 are missing, so this side has no quorum
     - 3 of 3 votes, 2 needed
     - resources that need quorum are stopped here (no-quorum-policy: stop) → bring back the nodes that are missing below, or their network; if one is off for good: paceline fence confirm NODE",
-      "node node2 is unclean: lost: it may still run resources → if you know that it is off: paceline fence confirm node2",
+      "node2 is unclean: lost: it may still run resources → if you know that it is off: paceline fence confirm node2",
       "db is blocked: it failed on node1; fix the cause, then clean it up → paceline resource cleanup db",
       "web does not run: no node may run it: ticket site-a not granted → paceline explain web",
       "this side is 1 of 3 votes: waiting for node3 → undefined",
       "changes wait for the status of node2 → undefined",
-      "node node3 is offline: left cleanly → on node3: systemctl status paceline",
+      "node3 is offline: left cleanly → on node3: systemctl status paceline",
       "the clock is off → set it",
       "news → read",
     ]

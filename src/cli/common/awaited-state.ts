@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { withList } from "../../core/listed-text.ts";
+import { oneLine, withList } from "../../core/listed-text.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Millis } from "../../core/units.ts";
 import type { Shortfall } from "../../health/redundancy.ts";
@@ -37,7 +37,7 @@ export async function awaitState(
     }
     if (left() > 0) continue;
     const headline = `timed out after ${spanText(timeoutMs)} waiting until ${goal}`;
-    const texts = [...new Set(lacking.map(({ text }) => text.split("\n")[0]!))];
+    const texts = [...new Set(lacking.map(({ text }) => oneLine(text)))];
     const hint = lacking.find(({ help }) => help !== undefined)?.help ?? "paceline status";
     throw new CliError("TIMED_OUT", withList(headline, texts.slice(0, SHOWN_MAX)), hint);
   }

@@ -1,4 +1,9 @@
-import { outageWords, stoppedBy } from "../../health/expected-outcome.ts";
+import {
+  outageWords,
+  servingAfter,
+  servingRows,
+  stoppedBy,
+} from "../../health/expected-outcome.ts";
 import { findUnreadyMove } from "../../health/unready-moves.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { Override } from "../../model/cluster/cib.ts";
@@ -21,7 +26,9 @@ export interface WantedChange extends Pick<ManualChange, "override" | "cleanup">
 export interface ChangePlan extends WantedChange, Pick<WhatIfReport, "changes" | "placements"> {
   /** The status from which the plan starts. */
   readonly report: StatusReport;
-  /** The serving primitives that would run nowhere, or lose their promoted instance. */
+  /** The primitives that serve clients without the change, once the work under way is done. */
+  readonly serving: readonly ResourceReport[];
+  /** Those of `serving` that would run nowhere, or lose their promoted instance. */
   readonly stopped: readonly ResourceReport[];
   /** Present if the DC cannot plan at the moment. */
   readonly unknown?: unknown;
@@ -43,11 +50,22 @@ export async function planChange(
       ...rest,
       remove: ids,
     });
-    const stopped = stoppedBy(report, changes);
-    return { ...wanted, report, changes, stopped, ...(placements && { placements }) };
+    const serving =
+      report.transition.state === "idle"
+        ? servingRows(report)
+        : servingAfter(report, (await client.request({ method: "what-if" })).changes);
+    const stopped = stoppedBy(report, changes, serving);
+    return { ...wanted, report, changes, serving, stopped, ...(placements && { placements }) };
   } catch (error) {
     if (!NO_PLAN.has(shownError(error).code)) throw error;
-    return { ...wanted, report, changes: [], stopped: [], unknown: error };
+    return {
+      ...wanted,
+      report,
+      changes: [],
+      serving: servingRows(report),
+      stopped: [],
+      unknown: error,
+    };
   }
 }
 

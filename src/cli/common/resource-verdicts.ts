@@ -15,6 +15,10 @@ export function verifyOnNode(target: string, node: string, role?: string): Verif
   return andVerifyHealthy(target, (report) => {
     const nodes = activeNodes(rowsOf(report, target), role);
     if (nodes.length === 1 && nodes[0] === node) return `${target} is on ${node}`;
+    if (nodes.length === 0 && rowsOf(report, target).every((row) => row.targetRole === "Stopped")) {
+      const message = `${target} is meant to be stopped, so it moves to ${node} only when it starts`;
+      return new CliError("NOT_REACHED", message, `paceline resource start ${target}`);
+    }
     const where = nodes.length === 0 ? "nowhere" : `on ${nodes.join(", ")}`;
     return failed(report, target, `${target} is ${where}, not on ${node}`, `${target} ${node}`);
   });

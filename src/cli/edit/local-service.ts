@@ -76,7 +76,7 @@ async function planLeave(context: CliContext, client: ControlClient): Promise<Le
   const override = overrideFor(context, { kind: "standby", target: report.node }, {});
   const { changes, stopped, unknown } = await planChange(client, report, { override });
   if (unknown !== undefined) throw unknown;
-  const limits = await limitsInForce(client, context.now());
+  const limits = await limitsInForce(client, report);
   const isAlone = !report.nodes.some((each) => isMember(each) && each.name !== report.node);
   const endsQuorum =
     report.quorum.quorate && !isAlone && !quorumWithout(limits, report, [report.node]).quorate;

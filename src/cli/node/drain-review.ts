@@ -17,6 +17,8 @@ import type { PlanOptions } from "../common/program-options.ts";
 interface Gap {
   readonly effect: string;
   readonly isInherent: boolean;
+  /** The planner's reasons, for a gap that no shortfall explains. */
+  readonly reasons?: readonly string[];
 }
 
 const SHORTFALLS_SHOWN = 5;
@@ -34,7 +36,7 @@ export async function reviewDrain(
   if (plan.unknown !== undefined && !options.force) throw plan.unknown;
   const { report } = plan;
   const { limitsInForce } = await import("../common/limits-in-force.ts");
-  const limits = await limitsInForce(client, context.now());
+  const limits = await limitsInForce(client, report);
   const stops = await stopGaps(client, limits, plan, node);
   const waits = commitGaps(limits, plan, node);
   const quorum = quorumGap(limits, report, node);
@@ -42,8 +44,16 @@ export async function reviewDrain(
   if (passing.length > 0) refuse(context, options, refusal(report, node, passing));
   for (const { effect, isInherent } of [...waits, ...quorum])
     if (isInherent) warn(context, `without ${node}, ${effect}`);
+  const staying = report.resources.filter((row) => !row.managed && row.nodes.includes(node));
+  if (options.dryRun && staying.length > 0) {
+    const names = listed(staying.map(({ id }) => id));
+    warn(
+      context,
+      `the drain would fail, because the cluster may not move ${names} (unmanaged, in maintenance or blocked)`,
+    );
+  }
   const accepted = [...plan.stopped, ...(waits.length > 0 ? unconfirmed(plan, node) : [])];
-  const kept = servingRows(report).filter(
+  const kept = plan.serving.filter(
     (row) => !accepted.some(({ resource }) => resource === row.resource),
   );
   return (after) => {
@@ -68,6 +78,20 @@ export async function reviewDrain(
   };
 }
 
+/** A witness runs nothing and has no standby, so only its vote matters. */
+export async function reviewWitnessDrain(
+  context: CliContext,
+  client: ControlClient,
+  { report, node }: { readonly report: StatusReport; readonly node: string },
+  options: PlanOptions,
+): Promise<void> {
+  const { limitsInForce } = await import("../common/limits-in-force.ts");
+  for (const gap of quorumGap(await limitsInForce(client, report), report, node)) {
+    if (gap.isInherent) warn(context, `without ${node}, ${gap.effect}`);
+    else refuse(context, options, refusal(report, node, [gap]));
+  }
+}
+
 async function stopGaps(
   client: ControlClient,
   limits: DefinedLimits,
@@ -79,7 +103,10 @@ async function stopGaps(
   const { nodeLoss } = await client.request({ method: "what-if", lost: node });
   const tied = [...limits.without(node).stopped, ...(nodeLoss?.pinned ?? [])];
   const rows = stopped.filter(({ resource }) => !tied.includes(resource));
-  return rows.length === 0 ? [] : [{ effect: outageWords(rows), isInherent: false }];
+  const reasons = (nodeLoss?.gaps ?? [])
+    .filter(({ cause }) => cause === "PLACEMENT" || cause === "PROMOTION")
+    .map(({ resources, reason }) => `${listed(resources)}: ${reason}`);
+  return rows.length === 0 ? [] : [{ effect: outageWords(rows), isInherent: false, reasons }];
 }
 
 /** The synchronous databases that would be left with a primary, but no replica that confirms its commits. */
@@ -124,15 +151,22 @@ function refusal(
   node: string,
   gaps: readonly Gap[],
 ): { code: string; message: string; hint: string } {
-  const causes = findShortfalls(report).filter((each) => each.node !== node);
+  // A resource that is down already takes no successor away.
+  const causes = findShortfalls(report).filter(
+    (each) => each.node !== node && each.code !== "NOT_RUNNING",
+  );
+  const texts = causes.slice(0, SHORTFALLS_SHOWN).map(({ text }) => text.split("\n")[0]!);
   const items = [
-    ...causes.slice(0, SHORTFALLS_SHOWN).map(({ text }) => text.split("\n")[0]!),
+    ...(causes.length > 0 ? texts : gaps.flatMap(({ reasons = [] }) => reasons)),
     ...gaps.map(({ effect }) => `without ${node}, ${effect}`),
   ];
-  const hint =
+  // Waiting ends neither an override nor a ban after failures.
+  const manual = causes.find(({ code }) => code === "BY_HAND" || code === "KEPT_OFF");
+  const remedy =
     causes.length === 0
-      ? `see why: paceline simulate --node-fail ${node}; to accept the outage, add --force`
-      : "repeat this command after `paceline wait --redundant 10min`; to accept the outage, add --force";
+      ? `see why: paceline simulate --node-fail ${node}`
+      : (manual?.help ?? "repeat this command after `paceline wait --redundant 10min`");
+  const hint = `${remedy}; to accept the outage, add --force`;
   return {
     code: "NO_SUCCESSOR",
     message: withList(`${node} cannot be switched off now`, items),

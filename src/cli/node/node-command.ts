@@ -17,6 +17,7 @@ import {
   changeOverrides,
   commitChange,
   currentStatus,
+  nothingToDo,
   overrideFor,
   type Verify,
 } from "../common/override-change.ts";
@@ -24,7 +25,7 @@ import { reviewDemotion } from "../common/primary-moves.ts";
 import type { DryRunOptions, OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
 import { returnNodes } from "../common/returning-nodes.ts";
-import { reviewDrain } from "./drain-review.ts";
+import { reviewDrain, reviewWitnessDrain } from "./drain-review.ts";
 
 /** A drain waits as long as slow databases need to stop. */
 const DRAIN_WAIT_MS = 600_000;
@@ -38,6 +39,10 @@ export async function standbyNode(
   return await withClient(context, async (client) => {
     const report = await currentStatus(client);
     const node = knownNode(report, name);
+    if (purpose && report.nodes.some((each) => each.name === node && each.role === "witness")) {
+      await reviewWitnessDrain(context, client, { report, node }, options);
+      return nothingToDo(context, `${node} is a witness, so nothing runs there`);
+    }
     const leaving = report.resources.filter(({ nodes }) => nodes.includes(node));
     reviewDemotion(context, report, leaving, purpose && !options.force ? "checked" : "forced");
     const spec = { kind: "standby", target: node, ...(purpose && { purpose }) } as const;

@@ -7,7 +7,13 @@ import type { ResourceReport, StatusReport } from "../../model/reports/status-re
 import { awayWords, obstacleOf, obstacleText } from "../../model/text/obstacles.ts";
 import { overrideRemoval, overrideWords } from "../../model/text/override-words.ts";
 import { replicationNotes } from "../../views/status/replication-text.ts";
-import { type ChangePlan, planChange, refuse, reviewDestinations } from "../common/change-plan.ts";
+import {
+  type ChangePlan,
+  planChange,
+  refuse,
+  reviewDestinations,
+  type WantedChange,
+} from "../common/change-plan.ts";
 import type { CliContext } from "../common/cli-context.ts";
 import type { PlanOptions } from "../common/program-options.ts";
 import { rowsOf } from "../common/report-names.ts";
@@ -27,7 +33,7 @@ export function contradicted(
 }
 
 /**
- * Plans `resource migrate`. The bans of earlier moves are replaced if only they leave it no node. Throws if the
+ * Plans `resource migrate`. Earlier moves of the resource or its group are replaced if only they prevent it. Throws if the
  * resource would not move, or if another would stop.
  */
 export async function planMove(
@@ -39,26 +45,63 @@ export async function planMove(
   const remove = contradicted(report, move);
   const first = await planChange(client, report, { override: move, remove });
   if (first.unknown !== undefined && !options.force) throw first.unknown;
-  const bans = report.overrides.filter(
-    ({ purpose, target, node }) =>
-      purpose === "move" && target === move.target && node !== move.node,
-  );
+  const earlier = earlierMoves(report, move).filter((each) => !remove.includes(each));
   const second =
-    isCarriedOut(first, move) || move.kind !== "ban" || bans.length === 0
+    isCarriedOut(first, move) || earlier.length === 0
       ? first
-      : await planChange(client, report, { override: move, remove: [...remove, ...bans] });
+      : await planChange(client, report, { override: move, remove: [...remove, ...earlier] });
   const plan = isCarriedOut(second, move) ? second : first;
   reviewDestinations(context, plan, options);
-  if (!isCarriedOut(plan, move) && plan.unknown === undefined)
-    refuse(context, options, refusal(second, move));
+  if (!isCarriedOut(plan, move) && plan.unknown === undefined) {
+    const { message, hint } = refusal(second, move);
+    const remedy = await findRemedy(client, second, move);
+    refuse(context, options, { code: "NO_SUCCESSOR", message, hint: remedy ?? hint });
+  }
   return plan;
+}
+
+/** The earlier moves that oppose this one. A group moves as a whole, whichever member was named. */
+function earlierMoves(report: StatusReport, move: Move): Override[] {
+  const group = rowsOf(report, move.target)[0]?.group ?? move.target;
+  const names = [move.target, group, ...rowsOf(report, group).map(({ resource }) => resource)];
+  return report.overrides.filter(
+    ({ id, kind, purpose, target, node }) =>
+      (kind === "migrate" || purpose === "move") &&
+      id !== move.id &&
+      names.includes(target) &&
+      (kind === move.kind) !== (node === move.node),
+  );
+}
+
+const OVERRIDES_TRIED = 8;
+
+/** Finds one command after which the move would succeed: the end of an override, or a cleanup. */
+async function findRemedy(
+  client: ControlClient,
+  { report, remove = [] }: ChangePlan,
+  move: Move,
+): Promise<string | undefined> {
+  const helps = async (change: WantedChange): Promise<boolean> => {
+    const plan = await planChange(client, report, { override: move, remove, ...change });
+    return plan.unknown === undefined && isCarriedOut(plan, move);
+  };
+  const others = report.overrides.filter((each) => each.id !== move.id && !remove.includes(each));
+  for (const each of others.slice(-OVERRIDES_TRIED)) {
+    if (await helps({ remove: [...remove, each] }))
+      return `if you want to end that (${overrideWords(each)}): ${overrideRemoval(each, report)}`;
+  }
+  const rows = rowsOf(report, move.target);
+  if (rows.some(({ blocked }) => blocked !== null)) return undefined;
+  return (await helps({ cleanup: { resource: move.target } }))
+    ? `when the cause of its failure is gone: paceline resource cleanup ${move.target}`
+    : undefined;
 }
 
 function isCarriedOut(plan: ChangePlan, move: Move): boolean {
   return plan.stopped.length === 0 && isPlacedAsAsked(plan.report, plan.changes, move);
 }
 
-function refusal(plan: ChangePlan, move: Move): { code: string; message: string; hint: string } {
+function refusal(plan: ChangePlan, move: Move): { message: string; hint: string } {
   const { report, stopped } = plan;
   const { kind, target, node = "" } = move;
   const rows = rowsOf(report, target);
@@ -73,7 +116,7 @@ function refusal(plan: ChangePlan, move: Move): { code: string; message: string;
   ) {
     const message = `if ${target} moved, ${outageWords(stopped)}`;
     const hint = `see why: paceline explain ${first.resource}; to move it anyway, add --force`;
-    return { code: "NO_SUCCESSOR", message, hint };
+    return { message, hint };
   }
   const headline =
     kind === "migrate" ? `${target} cannot move to ${node}` : `no other node can run ${target}`;
@@ -81,25 +124,11 @@ function refusal(plan: ChangePlan, move: Move): { code: string; message: string;
   const reasons =
     fixed === undefined
       ? candidates.flatMap((each) => obstaclesOn(plan, rows, each))
-      : [`${fixed.resource} is ${fixed.managed ? "blocked" : "unmanaged or in maintenance"}`];
-  const isObstacle = (each: Override): boolean =>
-    each.kind === "standby"
-      ? candidates.includes(each.target)
-      : each.kind === "ban" &&
-        each.target === target &&
-        !plan.remove?.includes(each) &&
-        candidates.includes(each.node ?? "");
-  const override = report.overrides.find((each) =>
-    fixed === undefined
-      ? isObstacle(each)
-      : ["unmanage", "maintenance"].includes(each.kind) && each.target === target,
-  );
+      : [`${fixed.resource} is ${fixed.blocked ? "blocked" : "unmanaged or in maintenance"}`];
   const hint =
-    override === undefined
-      ? (fixed?.blocked?.command ??
-        `paceline explain ${[target, ...(kind === "migrate" ? [node] : [])].join(" ")}`)
-      : `if you want to end that (${overrideWords(override)}): ${overrideRemoval(override, report)}`;
-  return { code: "NO_SUCCESSOR", message: withList(headline, [...new Set(reasons)]), hint };
+    fixed?.blocked?.command ??
+    `paceline explain ${[target, ...(kind === "migrate" ? [node] : [])].join(" ")}`;
+  return { message: withList(headline, [...new Set(reasons)]), hint };
 }
 
 /** Why the rows cannot run or be promoted on a node, as far as that is known. */

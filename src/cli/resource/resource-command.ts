@@ -1,7 +1,12 @@
 import type { ControlClient } from "../../io/control/control-client.ts";
-import type { OverrideKind } from "../../model/cluster/cib.ts";
-import type { StatusReport } from "../../model/reports/status-report.ts";
-import { endBeforeCommit, planChange, reviewDestinations } from "../common/change-plan.ts";
+import type { Override, OverrideKind } from "../../model/cluster/cib.ts";
+import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import {
+  endBeforeCommit,
+  planChange,
+  reviewDestinations,
+  type WantedChange,
+} from "../common/change-plan.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
@@ -93,8 +98,7 @@ function placing(
   const target = id ?? "";
   const rows = knownRows(report, target);
   const role = roleOf(options);
-  const node =
-    name === undefined ? theNode(target, activeNodes(rows, role.role)) : knownNode(report, name);
+  const node = name === undefined ? theNode(target, rows, role.role) : knownNode(report, name);
   return { kind, target, node, ...role };
 }
 
@@ -172,11 +176,15 @@ export async function start(
     }
     const rows = knownRows(report, target);
     const verify = verifyStarted(target);
-    if (own.length > 0)
-      return await changeOverrides(context, client, { report, remove: own, verify }, options);
     const above = stops.find((each) =>
       rows.every((row) => [row.group, row.clone].includes(each.target)),
     );
+    const override = overrideFor(context, { kind: "start", target }, options);
+    if (own.length > 0) {
+      const isHeld = above === undefined && (await needsStart(client, report, own, override));
+      const change = { report, remove: own, verify, ...(isHeld && { override }) };
+      return await changeOverrides(context, client, change, options);
+    }
     if (above !== undefined) {
       const message = `${target} is stopped together with ${above.target}`;
       throw new CliError("STOPPED_ABOVE", message, `paceline resource start ${above.target}`);
@@ -184,7 +192,6 @@ export async function start(
     const all = report.warnings.find(({ code }) => code === "ALL_STOPPED");
     if (all !== undefined) throw new CliError("NOT_REACHED", all.message, all.hint ?? undefined);
     if (rows.some((row) => row.targetRole === "Stopped")) {
-      const override = overrideFor(context, { kind: "start", target }, options);
       return await changeOverrides(context, client, { report, override, verify }, options);
     }
     // It may be starting, because another command has ended its stop.
@@ -195,6 +202,26 @@ export async function start(
     if (verdict instanceof CliError) throw verdict;
     return nothingToDo(context, `${target} is not stopped: ${verdict}`);
   });
+}
+
+/** Whether the end of a stop is not enough, because the definition keeps the resource stopped too. */
+async function needsStart(
+  client: ControlClient,
+  report: StatusReport,
+  remove: readonly Override[],
+  override: Omit<Override, "at">,
+): Promise<boolean> {
+  const ids = rowsOf(report, override.target).map(({ id }) => id);
+  const starts = async (change: WantedChange): Promise<boolean> =>
+    (await planChange(client, report, change)).changes.some(
+      ({ action, resource = "", blocked }) =>
+        action !== "stop" && !blocked && ids.includes(resource),
+    );
+  return (
+    report.transition.state === "idle" &&
+    !(await starts({ remove })) &&
+    (await starts({ remove, override }))
+  );
 }
 
 export async function unmanage(
@@ -312,10 +339,18 @@ const ROLES: Readonly<Record<string, string>> = {
 };
 
 /** The only node on which the resource is active. Throws if there are none or several. */
-function theNode(target: string, nodes: readonly string[]): string {
+function theNode(target: string, rows: readonly ResourceReport[], role?: string): string {
+  const nodes = activeNodes(rows, role);
   const [only, second] = nodes;
   if (only === undefined) {
-    throw new CliError("NOT_ACTIVE", `${target} does not run anywhere now`, "name the node");
+    const busy = rows.find(({ pending }) => pending !== null)?.pending;
+    const message = busy
+      ? `the ${busy.operation} of ${target} on ${busy.node} is still under way`
+      : `${target} ${role === undefined ? "does not run" : `is not ${role.toLowerCase()}`} anywhere now`;
+    const hint = busy
+      ? "name the node, or repeat this command after: paceline wait"
+      : "name the node";
+    throw new CliError("NOT_ACTIVE", message, hint);
   }
   if (second !== undefined) {
     throw new CliError(

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/units.ts";
 import { parseDuration } from "../../core/written-duration.ts";
 import { findProblems } from "../../health/problems.ts";
-import { findShortfalls, type Shortfall } from "../../health/redundancy.ts";
+import { findShortfalls, findTakeoverGaps, type Shortfall } from "../../health/redundancy.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import type { StatusReport } from "../../model/reports/status-report.ts";
 import { summaryLine } from "../../views/status/status-view.ts";
@@ -46,23 +46,28 @@ function awaitRedundancy(client: ControlClient, timeoutMs: Millis): Promise<Stat
     goal: GOAL,
     missing: async (report) => {
       const shortfalls = findShortfalls(report);
-      return (await areInherent(client, report, shortfalls)) ? [] : shortfalls;
+      if (shortfalls.some(({ code }) => code !== "NO_TAKEOVER")) return shortfalls;
+      return await withoutInherent(client, report, [...shortfalls, ...findTakeoverGaps(report)]);
     },
   });
 }
 
-/** Whether all that is missing is a successor for primaries that the definition does not allow elsewhere. */
-async function areInherent(
+/** Leaves out the resources that lack a successor because the definition allows them none. */
+async function withoutInherent(
   client: ControlClient,
-  { resources, at }: StatusReport,
+  report: StatusReport,
   shortfalls: readonly Shortfall[],
-): Promise<boolean> {
-  if (shortfalls.length === 0 || shortfalls.some(({ code }) => code !== "NO_TAKEOVER"))
-    return false;
+): Promise<Shortfall[]> {
+  if (shortfalls.length === 0) return [];
   const { limitsInForce } = await import("../common/limits-in-force.ts");
-  const limits = await limitsInForce(client, at);
-  return shortfalls.every(({ resource = "" }) => {
-    const primary = resources.find((row) => row.resource === resource && row.role === "Promoted");
-    return limits.without(primary?.nodes[0] ?? "").stopped.includes(resource);
+  const limits = await limitsInForce(client, report);
+  const stops = new Map<string, readonly string[]>();
+  return shortfalls.filter(({ code, node, resource = "" }) => {
+    const primary = report.resources.find(
+      (row) => row.resource === resource && row.role === "Promoted",
+    );
+    const lost = (code === "FAILOVER_GAP" ? node : primary?.nodes[0]) ?? "";
+    if (!stops.has(lost)) stops.set(lost, limits.without(lost).stopped);
+    return !stops.get(lost)!.includes(resource);
   });
 }

@@ -26,18 +26,26 @@ export function healthyStatus(
   return allWell(policy, new Map([...given, ...(policy.passedChecks ?? []), ...scores]));
 }
 
-/** The cluster that a definition describes, once it has settled. All devices work, and all tickets are granted. */
+/**
+ * The cluster that a definition describes, once it has settled. All devices work, and all tickets are granted.
+ * Every node has the attributes that are `given`.
+ */
 export function definedWorld(
   definition: Definition,
   wall: WallTime,
   timeZone: string,
+  given?: ReadonlyMap<string, string>,
 ): ForecastWorld {
   const { policy } = definition;
   const ids = new Set(
     policy.constraints.flatMap((each) => (each.kind === "ticket" ? each.ticket : [])),
   );
   const tickets = [...ids].map((id) => ({ id, granted: true, standby: false }));
-  let status: ClusterStatus = { ...withVetoes(policy, healthyStatus(policy)), tickets, timeZone };
+  let status: ClusterStatus = {
+    ...withVetoes(policy, healthyStatus(policy, given)),
+    tickets,
+    timeZone,
+  };
   let last = plan(policy, status, wall);
   for (let count = 0; count < TRANSITIONS_MAX && last.summary.length > 0; count++) {
     status = applyPlan(policy, status, last, Math.floor(wall / 1_000));

@@ -286,6 +286,18 @@ function commandAgainst(why: BlockedReason | undefined, resource: string): strin
     : `paceline resource cleanup ${resource}`;
 }
 
+const blockedStarts = new WeakMap<Plan, ReadonlyMap<string | undefined, string | undefined>>();
+
+/** Why the plan cannot carry out the start of an instance that it has placed. */
+function startObstacle(plan: Plan | undefined, { resource }: Placement): string | undefined {
+  if (plan === undefined) return undefined;
+  if (!blockedStarts.has(plan)) {
+    const rows = plan.summary.filter(({ action, blocked }) => blocked && action === "start");
+    blockedStarts.set(plan, new Map(rows.map((row) => [row.resource, row.reason])));
+  }
+  return blockedStarts.get(plan)!.get(resource);
+}
+
 /** Why an instance is not running; undefined if it is not expected to run. */
 function stoppedReason(
   source: ResourceSource,
@@ -304,8 +316,10 @@ function stoppedReason(
   if (placement === undefined) return undefined;
   if (placement.next.nodes.length > 0) {
     const [hold] = holdsOn(source.transition, primitive);
+    const blockedBy = hold === undefined ? startObstacle(source.plan, placement) : undefined;
     return {
       code: "STARTS",
+      ...(blockedBy && { blockedBy }),
       nodes: placement.next.nodes,
       ...(hold && { hold: { ...hold, resources: [primitive] } }),
     };

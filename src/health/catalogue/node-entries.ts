@@ -12,7 +12,7 @@ export const NODE_ENTRIES = {
     severity: "error",
     impact: "at-risk",
     meaning: "A lost node may still run resources, and is not fenced yet.",
-    message: ({ node, state }) => `node ${node} is ${state}`,
+    message: ({ node, state }) => `${node} is ${state}`,
     remedy: ({ advice }) => advice,
     example: {
       node: "node2",
@@ -24,7 +24,7 @@ export const NODE_ENTRIES = {
     severity: "warn",
     impact: "at-risk",
     meaning: "A node is not a member. It is a notice if the node left cleanly.",
-    message: ({ node, detail }) => withDetail(`node ${node} is offline`, detail),
+    message: ({ node, detail }) => withDetail(`${node} is offline`, detail),
     remedy: ({ advice }) => advice,
     example: { node: "node2", detail: null, advice: "on node2: systemctl status paceline" },
   }),
@@ -32,7 +32,7 @@ export const NODE_ENTRIES = {
     severity: "warn",
     impact: "none",
     meaning: "A node is joining, or restarting its daemon.",
-    message: ({ node, detail }) => withDetail(`node ${node} is joining`, detail),
+    message: ({ node, detail }) => withDetail(`${node} is joining`, detail),
     example: { node: "node2", detail: null },
   }),
   SEEN_ON_DISK: entry({

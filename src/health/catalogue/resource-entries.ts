@@ -39,15 +39,21 @@ interface NotRunning {
   /** May have a list. */
   readonly reason: string;
   readonly advice: string;
+  /** `reason` lists why no node may run them. */
+  readonly isUnplaced?: boolean;
   /** The failure that keeps them stopped. */
   readonly failed?: { readonly operation: string; readonly cause: string };
 }
 
-function notRunningText({ names, reason, failed }: NotRunning): string {
+function notRunningText({ names, reason, isUnplaced, failed }: NotRunning): string {
   const [it, does] = names.length === 1 ? ["it", "does"] : ["they", "do"];
-  if (failed === undefined) return `${listed(names)} ${does} not run: ${reason}`;
-  const what = failed.operation === "start" ? "failed to start" : "failed";
   const { headline, items } = splitList(reason);
+  if (failed === undefined) {
+    return isUnplaced
+      ? withList(`no node may run ${listed(names)}, so ${it} ${does} not run`, items)
+      : `${listed(names)} ${does} not run: ${reason}`;
+  }
+  const what = failed.operation === "start" ? "failed to start" : "failed";
   const where = items.length === 0 ? [headline] : items;
   return withList(`${listed(names)} ${what}, so ${it} ${does} not run`, [failed.cause, ...where]);
 }

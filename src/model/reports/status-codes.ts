@@ -88,8 +88,13 @@ export type StoppedReason =
   | { readonly code: "NO_QUORUM" }
   /** It may be running: these nodes have not reported their status. */
   | { readonly code: "UNKNOWN"; readonly nodes: readonly string[] }
-  /** It is to start on these nodes: at once, or when `hold` has ended. */
-  | { readonly code: "STARTS"; readonly nodes: readonly string[]; readonly hold?: Hold }
+  /** It is to start on these nodes: at once, or when `hold` has ended. `blockedBy` says why the start cannot run. */
+  | {
+      readonly code: "STARTS";
+      readonly nodes: readonly string[];
+      readonly hold?: Hold;
+      readonly blockedBy?: string;
+    }
   | { readonly code: "UNMANAGED" }
   /** No node is considered for it at all. */
   | { readonly code: "NO_CANDIDATE" }

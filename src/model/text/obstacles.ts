@@ -44,7 +44,9 @@ export function obstacleList(obstacles: readonly Obstacle[]): string {
   const { state } = first;
   if (state !== undefined) return withList(headline, [`every node is ${stateText(state)}`]);
   return withList(headline, [
-    hasFailed(first) ? "it has failed on every node" : obstacleText(first),
+    hasFailed(first)
+      ? `it has failed on ${first.nodes.length > 1 ? "every node" : first.nodes[0]}`
+      : obstacleText(first),
   ]);
 }
 

@@ -90,7 +90,9 @@ const STOPPED: Words<StoppedReason> = {
   NO_DC: () => "there is no DC: nothing is decided",
   NO_QUORUM: () => "this side has no quorum",
   UNKNOWN: ({ nodes }) => `the status of ${listed(nodes)} has not arrived`,
-  STARTS: ({ nodes, hold }) => {
+  STARTS: ({ nodes, hold, blockedBy }) => {
+    if (blockedBy !== undefined)
+      return `it cannot start on ${nodes.join(", ")}, because ${blockedBy}`;
     const wait = hold && holdWords(hold);
     return `will start on ${nodes.join(", ")}${wait === undefined ? "" : `; it waits for ${wait}`}`;
   },
