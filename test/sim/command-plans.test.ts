@@ -363,6 +363,13 @@ test("the cause of an outage comes before its effect", async () => {
   expect(out).toMatch(/! node1 is offline: not heard for 1\d s\n/);
 });
 
+test("the plan of a ticket's standby does not call it revoked", async () => {
+  const location = `${AT_HOME} ], ticket: [ { ticket: main, resource: web }`;
+  const { run } = await running(2, { location });
+  await run("ticket grant main --yes --wait");
+  expect((await run("ticket standby main")).out).toMatch(/stop +web .* ticket main is in standby/);
+});
+
 describe("--dry-run", () => {
   test("of a drain says what the cluster may not move", async () => {
     const { run } = await running(2);

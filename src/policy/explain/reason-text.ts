@@ -28,7 +28,8 @@ export function whyStopped(ws: WorkingSet, resource: Resource, node: Node): stri
   }
   for (let up: Resource | undefined = resource; up !== undefined; up = up.parent) {
     const missing = up.constraints.tickets.find(({ ticket }) => !ticket.granted || ticket.standby);
-    if (missing) return `ticket ${missing.ticket.id} is not granted`;
+    if (missing)
+      return `ticket ${missing.ticket.id} is ${missing.ticket.granted ? "in standby" : "not granted"}`;
   }
   return nodeProblem(node) ?? "no node may run it";
 }
