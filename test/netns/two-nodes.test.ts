@@ -61,7 +61,7 @@ describe.skipIf(lacks(NAMESPACES, BRIDGE_FILTER))(
       await expect
         .poll(async () => (await survivor.paceline("status")).stdout)
         .toMatch(
-          /! if node1 and node2 lose each other, both continue.*\n +→ add a witness, a tie-breaker or fencing/,
+          /! if node1 and node2 lose each other, both continue.*\n +→ add fencing, a node with role: witness/,
         );
       owner.start();
       expect(await whole()).toBe(survivor);
