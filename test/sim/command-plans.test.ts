@@ -191,6 +191,17 @@ describe("node drain", () => {
 });
 
 describe("while a rebooted node is still off", () => {
+  test("node online --wait also waits for a quorum that needs that node", async () => {
+    const { run, shutDown, cluster } = await running(2, {
+      rest: "quorum: { auto-tie-breaker: true }\n",
+    });
+    await run("node drain node1");
+    shutDown("node1");
+    expect((await run("node online node1 --wait 5s")).exit).toBe(4);
+    cluster.queue.after(20_000, () => cluster.host("node1").startDaemon());
+    expect((await run("node online node1 --wait")).out).toMatch(/: node1 is online\n$/);
+  });
+
   test("node online says so, and both gates wait for it", async () => {
     const { run, shutDown, cluster } = await running(3);
     await run("node drain node1");

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "../../core/span-text.ts";
 import { notVoting } from "../../health/redundancy.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
@@ -7,9 +8,10 @@ import { plain } from "../../views/format/paint.ts";
 import { awaitState } from "./awaited-state.ts";
 import { endBeforeCommit, planChange } from "./change-plan.ts";
 import { type CliContext, printJson } from "./cli-context.ts";
+import { shownError } from "./cli-error.ts";
 import { EXIT, type ExitCode } from "./cli-exit-codes.ts";
 import { showChanges } from "./dry-run.ts";
-import { nothingToDo, removeOverrides } from "./override-change.ts";
+import { currentStatus, nothingToDo, removeOverrides } from "./override-change.ts";
 import { type OverrideOptions, waitMs } from "./program-options.ts";
 
 export interface ReturningNodes {
@@ -19,6 +21,29 @@ export interface ReturningNodes {
   readonly remove: readonly Override[];
   /** What to say if there is nothing to remove. */
   readonly unset: string;
+}
+
+const POLL_MS = 500;
+
+/**
+ * The current status, and the options with the time that is left. With `--wait` this also waits for quorum, which may
+ * need the node that returns.
+ */
+export async function statusOnceQuorate(
+  client: ControlClient,
+  options: OverrideOptions,
+): Promise<[StatusReport, OverrideOptions]> {
+  const timeoutMs = options.dryRun ? undefined : waitMs(options);
+  const started = performance.now();
+  for (let passedMs = 0; ; passedMs = Math.round(performance.now() - started)) {
+    try {
+      const left = timeoutMs !== undefined && { wait: Math.max(POLL_MS, timeoutMs - passedMs) };
+      return [await currentStatus(client), { ...options, ...left }];
+    } catch (error) {
+      if (shownError(error).exit !== EXIT.notQuorate || passedMs >= (timeoutMs ?? 0)) throw error;
+      await sleep(POLL_MS);
+    }
+  }
 }
 
 /** Ends a standby or a maintenance. `--wait` also waits until the nodes are members, for example after a reboot. */

@@ -24,7 +24,7 @@ import {
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { DryRunOptions, OverrideOptions, YesOptions } from "../common/program-options.ts";
 import { knownNode } from "../common/report-names.ts";
-import { returnNodes } from "../common/returning-nodes.ts";
+import { returnNodes, statusOnceQuorate } from "../common/returning-nodes.ts";
 import { reviewDrain, reviewWitnessDrain } from "./drain-review.ts";
 
 /** A drain waits as long as slow databases need to stop. */
@@ -123,10 +123,10 @@ async function removeForNode(
   context: CliContext,
   kind: OverrideKind,
   name: string | undefined,
-  options: OverrideOptions,
+  given: OverrideOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const report = await currentStatus(client);
+    const [report, options] = await statusOnceQuorate(client, given);
     const wanted = name ?? report.node;
     // An override remains after its node is removed from the definition.
     const found = report.overrides.filter((each) => each.kind === kind && each.target === wanted);

@@ -7,7 +7,7 @@ import { commitChange, currentStatus, overrideFor } from "../common/override-cha
 import { reviewDemotion } from "../common/primary-moves.ts";
 import type { OverrideOptions } from "../common/program-options.ts";
 import { knownSite } from "../common/report-names.ts";
-import { returnNodes } from "../common/returning-nodes.ts";
+import { returnNodes, statusOnceQuorate } from "../common/returning-nodes.ts";
 
 export async function standbySite(
   context: CliContext,
@@ -37,10 +37,10 @@ export async function standbySite(
 export async function onlineSite(
   context: CliContext,
   name: string,
-  options: OverrideOptions,
+  given: OverrideOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const report = await currentStatus(client);
+    const [report, options] = await statusOnceQuorate(client, given);
     const { nodes, overrides } = report;
     const standbys = overrides.filter(({ kind }) => kind === "standby");
     // An override remains after its site is removed from the definition.
