@@ -194,7 +194,9 @@ function expectTakeover(text: string, lost: string): string {
   const [, next = "", outage] = said ?? [];
   expect(next).not.toBe(lost);
   const decisions = rows.filter(({ phase }) => phase === "decision");
-  expect(decisions.map(({ message }) => message).join("\n")).toContain(`start web-server ${next}`);
+  expect(decisions.map(({ message }) => message).join("\n")).toContain(
+    `start web-server on ${next}`,
+  );
   expect(row("recovery")?.message).toBe(`web-ip started on ${next}`);
   const answer = row("answer");
   expect(answer?.message).toBe(`the client hears from ${next}, after an outage of ${outage} ms`);
