@@ -118,7 +118,7 @@ async function runCommands(node: LabNode, page: string): Promise<void> {
   const lines = commandLines(text).filter((line) => line.startsWith("paceline "));
   expect(lines.length).toBeGreaterThan(0);
   for (const line of lines) {
-    const [command = ""] = line.replace("paceline ", "").split(" > ");
+    const [command = ""] = line.replace("paceline ", "").replace("$node", "node1").split(" > ");
     const words = command.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
     // The second time, `haresources` is the file and not the command.
     const args = words.map((word, index) =>
