@@ -27,7 +27,7 @@ export function fromCoordinator(parts: NodeParts, outputs: readonly CoordinatorO
         break;
       case "fence":
         parts.admission.waiting.learnIncarnations();
-        fenceForPlan(node, parts.planning.coordinator, parts.fencing, output);
+        fenceForPlan(parts, output);
         break;
       case "fencing-unwanted":
         parts.fencing.open.withdraw(output.keys);

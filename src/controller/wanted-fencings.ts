@@ -1,10 +1,7 @@
 import type { Millis } from "../core/units.ts";
 import type { FenceOperation } from "../fencing/fence-types.ts";
-import type { Plan } from "../model/reports/plan.ts";
 import { isActing } from "./contracts/node-facts.ts";
-import type { ThisNode } from "./contracts/this-node.ts";
 import { peersWithNewerDefinition } from "./definition/definition-gossip.ts";
-import type { Fencing } from "./fencing/fencing.ts";
 import { committedTurn } from "./fencing/fencing-order.ts";
 import { requesterOf } from "./fencing/fencing-records.ts";
 import type { FencingAnswer } from "./fencing/fencing-types.ts";
@@ -12,14 +9,11 @@ import { mayUnfence } from "./fencing/node-unfencing.ts";
 import { isSpared } from "./grace/silences.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { awaitsRestart } from "./peers/restart-grace.ts";
-import type { Coordinator } from "./planning/coordinator.ts";
 import { fencingOperation, fencingTimeout, localTurn } from "./settings/fencing-priority.ts";
 
 /** Starts a fencing that the plan requires. */
 export function fenceForPlan(
-  node: ThisNode,
-  { status, plan }: Coordinator,
-  fencing: Fencing,
+  parts: NodeParts,
   wanted: {
     readonly key: string;
     readonly target: string;
@@ -30,6 +24,8 @@ export function fenceForPlan(
     readonly delayMs?: Millis;
   },
 ): void {
+  const { node, fencing } = parts;
+  const { status } = parts.planning.coordinator;
   const { key, delayMs = 0 } = wanted;
   if (wanted.operation === "on" && !mayUnfence(node)) return;
   const answer = ({ ok, detail }: FencingAnswer): void => {
@@ -52,9 +48,7 @@ export function fenceForPlan(
     ...wanted,
     ...(wanted.operation === "on" ? { unfence: true } : {}),
     requestedBy: requesterOf(node.self),
-    delayMs: isAgainstHalf
-      ? delayOfHalf(node, fencing, plan, wanted.target, leastMs)
-      : delayMs + leastMs,
+    delayMs: isAgainstHalf ? delayOfHalf(parts, wanted.target, leastMs) : delayMs + leastMs,
     answer,
   });
 }
@@ -64,9 +58,7 @@ export function fenceForPlan(
  * They take turns as the nodes of a pair do, and the half that serves more goes first.
  */
 function delayOfHalf(
-  node: ThisNode,
-  fencing: Fencing,
-  plan: Plan | undefined,
+  { node, fencing, peers, planning }: NodeParts,
   target: string,
   leastMs: Millis,
 ): Millis {
@@ -76,10 +68,14 @@ function delayOfHalf(
   const own = voters.filter((name) => members.has(name));
   const other = voters.filter((name) => !members.has(name));
   if (own[0] === undefined || other.length === 0) return leastMs;
-  const active = (plan?.placements ?? [])
+  const active = (planning.coordinator.plan?.placements ?? [])
     .filter(({ current }) => current.nodes.some((name) => members.has(name)))
     .map(({ resource, current }) => ({ resource, role: current.role }));
-  const turn = committedTurn(node) ?? localTurn(definition, active, own[0], other);
+  // A half that release 0.4 coordinates takes no turn and fences at once, so this one must wait.
+  const mayGoFirst = peers.versions.seatSupport() !== "lacking";
+  const turn =
+    (mayGoFirst ? committedTurn(node) : undefined) ??
+    localTurn(definition, active, own[0], other, mayGoFirst);
   return fencing.turns.delay(target, turn, leastMs, { own, other });
 }
 

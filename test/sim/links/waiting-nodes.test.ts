@@ -313,6 +313,26 @@ test.each([
   },
 );
 
+test.each([
+  { server: 0, partner: 3 },
+  { server: 1, partner: 2 },
+  { server: 1, partner: 3 },
+] as const)(
+  "beside release 0.4, which takes no turns, the serving half does not go first ($server, $partner)",
+  ({ server, partner }) => {
+    const setup = { nodes: 4, server, witness: "none", policy: "ignore" } as const;
+    const site = linkScenario(setup, { wrap: withPeersAt(4) });
+    const serving = [site.hosts[server], site.hosts[partner]];
+    const idle = site.hosts.filter((host) => !serving.includes(host));
+    for (const host of serving) site.cut(host, idle);
+    site.cluster.runFor(LASTING_MS);
+    // Both halves wait here, so the names decide.
+    const later = idle.some(({ name }) => name === "node1") ? serving : idle;
+    expect(site.losses.toSorted()).toEqual(later.map(({ name }) => name).sort());
+    expect(site.owners()).toHaveLength(1);
+  },
+);
+
 test("a member that has served a later term than the DC's forces an election", () => {
   let pending: NodeInput | undefined;
   const wrap: ClusterRun["wrap"] = (node) => ({
