@@ -22,7 +22,7 @@ export function setUpDrbd(): GuestPair {
     );
     // Its package starts it.
     await pair.onBoth("systemctl start nfs-server");
-    await pair.runManual("drbd", "From two empty disks to NFS", client);
+    for (const step of [1, 2, 3, 4, 5]) await pair.runManual("drbd", `${step}. `, client);
     await installApp(client, "/mnt/ledger");
     await client.sh("systemctl start app");
     pair.startClient("10.77.0.3");

@@ -10,7 +10,7 @@ test("the manual's failover costs no node its power", async () => {
   const before = pair.nodes.map(({ resets }) => resets);
   const first = await pair.healthy();
   if (first.name !== "node1") await survive(pair, PLANNED_WORK.standby, first);
-  await pair.runManual("drbd", "Try a failover");
+  for (const step of [6, 7]) await pair.runManual("drbd", `${step}. `);
   const active = await pair.healthy();
   expect(active.name).toBe("node2");
   expect(pair.nodes.map(({ resets }) => resets)).toEqual(before);

@@ -18,7 +18,7 @@ interface Block {
 }
 
 /** These commands change nothing, so they are repeated until they succeed and print the sample. */
-const READS = /^(#.*\n)?(paceline (status|history|fence history).*\n)+$/;
+export const READS = /^(#.*\n)?(paceline (status|history|fence history).*\n)+$/;
 const PATIENCE_MS = 90_000;
 
 /**

@@ -19,6 +19,9 @@ declare module "vitest" {
   }
 }
 
+/** build-image.sh describes them. */
+type ImageKind = "cluster" | "apparmor" | "selinux";
+
 const CACHE = join(ROOT, "node_modules/.cache/paceline-machines");
 const BUILD_IMAGE = join(ROOT, "test/machines/lab/build-image.sh");
 
@@ -30,13 +33,13 @@ const HOST_PACKAGES = [
 export async function setup(project: TestProject): Promise<() => void> {
   requireHost();
   const scratch = scratchDirectory("paceline-image");
-  project.provide("guestImage", await prepareImage("bookworm", scratch.path));
+  project.provide("guestImage", await prepareImage("cluster", scratch.path));
   return scratch.remove;
 }
 
-/** Makes an image of a Debian release that has the package of this checkout. Its disk is in the directory. */
-export async function prepareImage(suite: string, directory: string): Promise<GuestImage> {
-  const image = { base: baseImage(suite), disk: join(directory, "installed.qcow2") };
+/** Makes an image that has the package of this checkout. Its disk is in the directory. */
+export async function prepareImage(kind: ImageKind, directory: string): Promise<GuestImage> {
+  const image = { base: baseImage(kind), disk: join(directory, "installed.qcow2") };
   await installPackage(image);
   return image;
 }
@@ -59,11 +62,11 @@ function requireHost(): void {
 }
 
 /** The image is built again when its script changes. */
-function baseImage(suite: string): string {
+export function baseImage(kind: ImageKind): string {
   const version = createHash("sha256").update(readFileSync(BUILD_IMAGE)).digest("hex").slice(0, 12);
-  const directory = join(CACHE, `${suite}-${version}`);
+  const directory = join(CACHE, `${kind}-${version}`);
   if (existsSync(join(directory, "root.img"))) return directory;
-  execFileSync(BUILD_IMAGE, [directory, suite], { stdio: "inherit" });
+  execFileSync(BUILD_IMAGE, [directory, kind], { stdio: "inherit" });
   for (const old of readdirSync(CACHE)) {
     if (!old.endsWith(version) && existsSync(join(CACHE, old, "root.img")))
       rmSync(join(CACHE, old), { recursive: true });

@@ -7,7 +7,7 @@ import { type JudgedStatus, withVerdict } from "../../../src/health/problems.ts"
 import { type ControlClient, connectControl } from "../../../src/io/control/control-client.ts";
 import { ROOT } from "../../../src/tools/build/checkout.ts";
 import { spawnBound } from "../../../src/tools/lab/at-end.ts";
-import { fenced } from "../../support/manual-blocks.ts";
+import { differences, READS } from "../../support/followed-page.ts";
 import { BMC_PASSWORD, Guest } from "./guest.ts";
 import { eventually, type GuestImage, MachineLab } from "./machine-lab.ts";
 import type { Port } from "./qemu-arguments.ts";
@@ -15,6 +15,7 @@ import type { Port } from "./qemu-arguments.ts";
 export const LEDGER = join(ROOT, "test/machines/lab/ledger.py");
 export const LEDGER_PORT = 7000;
 const IMAGE_MS = 3_600_000;
+const BLOCK_AND_SAMPLE = /^```sh\n([\s\S]*?)^```\n(?:\n```text\n([\s\S]*?)^```)?/gm;
 
 export interface PairOptions {
   /** The resource whose node counts as the active one. */
@@ -88,18 +89,27 @@ export class GuestPair {
     await this.onBoth("systemctl enable --now paceline; sync");
   }
 
-  /** Runs the shell blocks of a section of the manual. The first line of each names its machines. */
+  /**
+   * Runs the shell blocks of the section of the manual whose heading begins with `title`, and compares their output with
+   * the sample that follows each. The first line of a block names its machines.
+   */
   async runManual(page: string, title: string, client?: Guest): Promise<void> {
     const text = readFileSync(join(ROOT, `src/manual/${page}.md`), "utf8");
-    const section = text.split(/^##+ /m).find((each) => each.startsWith(`${title}\n`));
+    const section = text.split(/^##+ /m).find((each) => each.startsWith(title));
     const places: Record<string, readonly Guest[]> = {
       "# on both nodes": this.nodes,
       "# on node1": [this.nodes[0]],
       "# on node2": [this.nodes[1]],
       "# on a client": [client!],
     };
-    for (const block of fenced(section!, "sh")) {
-      await Promise.all(places[block.split("\n")[0]!]!.map((each) => each.sh(`${block}sync`)));
+    for (const [, block = "", sample = "…"] of section!.matchAll(BLOCK_AND_SAMPLE)) {
+      const step = async (guest: Guest): Promise<void> => {
+        const output = await guest.sh(`${block}sync`);
+        console.log("@@@", block, output);
+        expect(differences(sample, output), `${block}${output}`).toEqual([]);
+      };
+      const run = READS.test(block) ? (guest: Guest) => eventually(() => step(guest)) : step;
+      await Promise.all(places[block.split("\n")[0]!]!.map(run));
     }
   }
 
