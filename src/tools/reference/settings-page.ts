@@ -13,6 +13,7 @@ import { CHANGE_WORDS, writtenDefault } from "../../model/text/setting-words.ts"
 
 import { agentSections, databaseSections } from "./agent-parameters.ts";
 import { ENTRY_SECTIONS, FORMER_ENTRY_KEYS } from "./entry-keys.ts";
+import { textOf } from "./key-default.ts";
 import { namedTable, pageOfBlocks } from "./markdown-table.ts";
 
 const INTRODUCTION = `# Settings
@@ -67,7 +68,11 @@ function entrySections(): string[] {
       introduction,
       namedTable(
         ["key", "default", "meaning"],
-        Object.entries(keys).map(([name, cells]) => [name, ...cells]),
+        Object.entries(keys).map(([name, [fallback, meaning]]) => [
+          name,
+          textOf(fallback),
+          meaning,
+        ]),
       ),
     ]),
   ]);
