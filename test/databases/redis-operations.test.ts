@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { identify } from "../../src/drivers/common/runtime-files.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
@@ -263,9 +263,10 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
       async (by) => {
         const cluster = await RedisLab.prepare();
         const [primary, stray] = await cluster.begin();
-        const note = stray.host!.pathOf(`${REDIS_PACKAGE.data}/paceline-cache-server.position`);
-        await cluster.until("its files are those of the copy", async () => existsSync(note));
         await command(primary, "resource maintenance cache --wait");
+        // A replica has no note while it rewrites its append-only file after the first copy.
+        const note = stray.host!.pathOf(`${REDIS_PACKAGE.data}/paceline-cache-server.position`);
+        if (by === "SHUTDOWN") rmSync(note, { force: true });
         expect(await cli(stray, "REPLICAOF NO ONE\nSET by-hand 1")).toBe("OK\nOK");
         const pid = serverPid(stray);
         if (by === "SHUTDOWN") await cli(stray, "SHUTDOWN");
@@ -281,6 +282,27 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
         await cluster.expectAllWrites();
       },
     );
+
+    test("keeps its writes if it had restarted without a primary, and crashes before any monitor", async () => {
+      const cluster = await RedisLab.prepare();
+      const [primary, stray] = await cluster.begin();
+      await command(primary, "resource stop cache --wait");
+      for (const { name } of cluster.lab.nodes)
+        await command(primary, `resource ban cache ${name} --role Promoted`);
+      await command(primary, "resource start cache");
+      await cluster.until("it has started", async () => (await cli(stray, "PING")) === "PONG");
+      await primary.paceline("wait");
+      await command(primary, "resource maintenance cache");
+      await primary.paceline("wait");
+      expect(await cli(stray, "INFO replication")).toContain("repl_backlog_active:0");
+      expect(await cli(stray, "REPLICAOF NO ONE\nSET by-hand 1")).toBe("OK\nOK");
+      const pid = serverPid(stray);
+      await cli(stray, "SHUTDOWN NOSAVE");
+      await cluster.until("it has exited", async () => !identify(pid));
+      await command(primary, "resource manage cache");
+      await cluster.untilStatus(primary, `Redis on ${stray.name} was promoted or redirected`);
+      expect(await cli(stray, "GET by-hand")).toBe("1");
+    });
 
     test("keeps the writes that its follower had confirmed before the agent stopped it", async () => {
       const cluster = await RedisLab.prepare();

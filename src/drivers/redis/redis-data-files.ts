@@ -30,7 +30,10 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
   const directory = (): string => server.facts.setting("dir");
   const notePath = (resource: string): string => join(directory(), `paceline-${resource}.position`);
   const snapshotPath = (): string => join(directory(), server.facts.setting("dbfilename"));
+  const appendName = (): string => server.facts.setting("appendfilename") || "appendonly.aof";
+  const appendFolder = (): string => join(directory(), server.facts.setting("appenddirname"));
   const divergencePath = (): string => join(directory(), "paceline.diverged");
+  const sightingPath = (): string => join(directory(), "paceline.seen");
   /** Returns undefined on any failure. */
   const attempt = <Result>(work: () => Result): Result | undefined => {
     try {
@@ -54,8 +57,7 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
       succeeds(() => owner.act(() => writeSector(notePath(settings.resource), text))),
     checksumOf: async (kind) => (await host.runAgent("checksum", directory(), kind)).stdout.trim(),
     hasUsedAppendFile() {
-      const name = server.facts.setting("appendfilename") || "appendonly.aof";
-      const folder = join(directory(), server.facts.setting("appenddirname"));
+      const [name, folder] = [appendName(), appendFolder()];
       const hasContent = (file: string): boolean =>
         Boolean(attempt(() => statSync(join(folder, file)).size));
       // Redis 6.2 has one file. Later releases number the files of each rewrite, and begin with an empty base.
@@ -81,10 +83,19 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
       const path = snapshotPath();
       return existsSync(path) && attempt(() => hasKeys(path)) !== false ? path : undefined;
     },
-    historySavedSinceNote: () =>
+    readSighting: () => headOf(sightingPath(), NOTE_BYTES).trim(),
+    writeSighting: (text) => succeeds(() => owner.act(() => writeSector(sightingPath(), text))),
+    appendFileChangedAt: () =>
       attempt(() => {
-        if (statSync(snapshotPath()).mtimeMs <= statSync(notePath(settings.resource)).mtimeMs)
-          return undefined;
+        const parts = readdirSync(appendFolder())
+          .filter((name) => name.startsWith(appendName()) && !name.endsWith(".manifest"))
+          .map((name) => statSync(join(appendFolder(), name)));
+        return Math.max(0, ...parts.map(({ size, mtimeMs }) => (size > 0 ? mtimeMs : 0)));
+      }) ?? 0,
+    historySavedUnseen: () =>
+      attempt(() => {
+        const seenAt = Math.max(changedAt(notePath(settings.resource)), changedAt(sightingPath()));
+        if (changedAt(snapshotPath()) <= seenAt) return undefined;
         // The value follows its length, 40. The offset 0 belongs to the snapshot that begins a backlog.
         const fields = /\xfa.repl-id\(([0-9a-f]{12})[0-9a-f]{28}\xfa.repl-offset(?!\xc0\0)/s;
         return fields.exec(readHead(snapshotPath(), SNAPSHOT_FIELDS_BYTES))?.[1];
@@ -99,6 +110,11 @@ export function noteAuthors(fileNames: readonly string[]): string[] {
 /** In a snapshot, the opcodes SELECTDB and RESIZEDB precede the first key. */
 export function hasKeys(snapshot: string): boolean {
   return /\xfe.\xfb/s.test(readHead(snapshot, SNAPSHOT_HEAD_BYTES));
+}
+
+/** Zero if the file is missing. */
+function changedAt(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
 function readHead(path: string, bytes: number): string {

@@ -6,6 +6,7 @@ import { BLANK, unlessBlank } from "../database-record.ts";
 import type { RedisInstance } from "./redis-instance.ts";
 import { readNote } from "./redis-note.ts";
 import { type HistoryId, isReplicationUser } from "./redis-record.ts";
+import { noteSighting, readSighting } from "./redis-sighting.ts";
 import { type Fork, isMarked, type RedisProcedure, type RedisServer, step } from "./redis-steps.ts";
 
 /** Written `STANDING HISTORY FORK-HISTORY FORK-OFFSET`. */
@@ -21,7 +22,13 @@ export interface Divergence {
  */
 export function* noteDivergence(db: RedisInstance): RedisProcedure<boolean> {
   const found = db.isDetached ? yield* savedDivergence(db) : runningDivergence(db.server);
-  if (found === undefined || db.record.histories.includes(found.history)) return true;
+  if (found !== undefined && !(yield* keepDivergence(db, found))) return false;
+  yield* noteSighting(db);
+  return true;
+}
+
+function* keepDivergence(db: RedisInstance, found: Divergence): RedisProcedure<boolean> {
+  if (db.record.histories.includes(found.history)) return true;
   if ((yield* isMarked("unrecorded")) || (yield* step("readDivergence")) !== "") return true;
   const fields = [found.standing, found.history, found.fork?.history, found.fork?.offset];
   return yield* step("writeDivergence", fields.map((each) => each ?? BLANK).join(" "));
@@ -34,14 +41,21 @@ function runningDivergence(server: RedisServer): Divergence | undefined {
   return hasWrites ? { standing: upstream ? "redirected" : "promoted", history, fork } : undefined;
 }
 
-/** A server that ended before a monitor saw it may have saved its replication ID, as at a shutdown in maintenance. */
+/** A server that ended before a monitor saw it, as in maintenance, may have left its own writes in its files. */
 function* savedDivergence(db: RedisInstance): RedisProcedure<Divergence | undefined> {
-  const { runs, history: noted = "", offset } = yield* readNote(db);
-  // Any other note is from a stop or a promotion by the agent.
-  const hasEndedUnseen = runs.length === 1 && runs[0] !== db.server.run && offset === undefined;
-  if (!hasEndedUnseen || !db.record.histories.includes(noted)) return undefined;
-  const history = yield* step("historySavedSinceNote");
-  return history === undefined ? undefined : { standing: "promoted", history, fork: undefined };
+  const note = yield* readNote(db);
+  const { run, recorded, own, frozenAt } = yield* readSighting(note);
+  // A note with an offset is from a stop or a promotion by the agent.
+  const isEndKnown = note.runs[0] === run && note.offset !== undefined;
+  // If the record has forgotten the history of that time, it may have forgotten that of the snapshot too.
+  if (run === db.server.run || isEndKnown || !db.record.histories.includes(recorded))
+    return undefined;
+  const history = yield* step("historySavedUnseen");
+  if (history !== undefined && history !== own)
+    return { standing: "promoted", history, fork: undefined };
+  if (frozenAt === undefined || (yield* step("appendFileChangedAt")) <= frozenAt) return undefined;
+  // Those writes have no history. The run ID stands in for one, because no server has it.
+  return { standing: "promoted", history: run, fork: undefined };
 }
 
 /** Undefined unless the copy must be kept. Without a record, the first election compares all copies anyway. */

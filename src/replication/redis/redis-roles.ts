@@ -9,6 +9,7 @@ import { isRecordedPrimary } from "./redis-primary.ts";
 import { HISTORIES_MAX } from "./redis-record.ts";
 import { actAsReplica, type Candidacy, loadAsReplica, vote } from "./redis-replica.ts";
 import { isDiverged, reportOf } from "./redis-reports.ts";
+import { expectWrites } from "./redis-sighting.ts";
 import { isMarked, type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
 
 const ELECTION_MS: Millis = 10_000;
@@ -48,6 +49,7 @@ function* becomePrimary(db: RedisInstance, position: OwnPosition): RedisProcedur
     return !db.server.files.isRewriting || !(yield* db.observe());
   });
   yield* notePosition(db, position);
+  yield* expectWrites(db);
   if (!(yield* revokeOthers(db)) || !(yield* step("openPorts"))) return false;
   yield* step("forget", "writable", "excused", "unreplicated");
   yield* step("remember", "promoted");

@@ -184,8 +184,13 @@ export interface RedisFileSteps {
   writeDivergence(text: string): boolean;
   /** The path of the snapshot, if it has keys or cannot be read. */
   findSnapshot(): string | undefined;
-  /** The history of the snapshot, if it has one and is newer than the note. */
-  historySavedSinceNote(): HistoryId | undefined;
+  /** Empty if there is none. */
+  readSighting(): string;
+  writeSighting(text: string): boolean;
+  /** The last change of a part of the append-only file that has contents; zero without one. */
+  appendFileChangedAt(): Millis;
+  /** The history of the snapshot, if it has one and is newer than the note and the sighting. */
+  historySavedUnseen(): HistoryId | undefined;
 }
 
 /** `shared`: another resource has the same port or file. `destructive`: that can cost its data. */

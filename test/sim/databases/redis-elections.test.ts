@@ -16,6 +16,19 @@ function heal(db: RedisModelCluster) {
   for (const node of db.nodes) node.isOn = true;
 }
 
+/** States of a replica in which an operator may take over. */
+const BEFORE_PROMOTION: Record<string, (db: RedisModelCluster, node: RedisModelNode) => void> = {
+  "it was following": () => undefined,
+  "its files were not those of the copy yet": (_, node) => {
+    node.disk.note = "";
+  },
+  "it had restarted, and found no primary": (db, node) => {
+    db.end(db.primary!, "crash", false);
+    db.end(node, "stop");
+    db.runFor(8_000);
+  },
+};
+
 /** As a DC that sees no primary. */
 function promoteElected(db: RedisModelCluster) {
   const elected = db.nodes.filter(({ attributes }) => attributes["master-db"] === "100");
@@ -249,18 +262,22 @@ describe.each([1, 2, 3, 4, 5])("Redis with seed %i", (seed) => {
     expect(includes(stray.server!.data, write)).toBe(true);
   });
 
-  test("keeps the writes of a promotion by hand that was shut down before any monitor", () => {
-    const { db, replicas } = started(seed);
-    const [stray] = replicas;
-    stray.server!.promote();
-    stray.server!.write(1);
-    const write = stray.server!.data!;
-    stray.save();
-    db.end(stray, "crash");
-    db.runFor(20_000);
-    expect(includes(stray.server!.data, write)).toBe(true);
-    expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
-  });
+  test.each(Object.entries(BEFORE_PROMOTION))(
+    "keeps the writes of a promotion by hand that was shut down before any monitor: %s",
+    (_, prepare) => {
+      const { db, replicas } = started(seed);
+      const [stray] = replicas;
+      prepare(db, stray);
+      stray.server!.promote();
+      stray.server!.write(1);
+      const write = stray.server!.data!;
+      stray.save();
+      db.end(stray, "crash");
+      db.runFor(20_000);
+      expect(includes(stray.server!.data, write)).toBe(true);
+      expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
+    },
+  );
 
   test.each([
     ["loses its files", "runs"],

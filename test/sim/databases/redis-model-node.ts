@@ -10,7 +10,9 @@ interface Disk {
   checksum: number;
   note: string;
   divergence: string;
-  /** The history of a snapshot that is newer than the note. */
+  changedAt?: number;
+  sighting?: string;
+  /** The history of a snapshot that is newer than the note and the sighting. */
   saved?: string | undefined;
 }
 
@@ -37,6 +39,7 @@ export class RedisModelNode {
     const { server, disk } = this;
     if (server === undefined || server.data === disk.data) return;
     Object.assign(disk, { data: server.data, isUsed: true, checksum: disk.checksum + 1 });
+    disk.changedAt = disk.checksum;
   }
 
   /** Without `appendfsync always`, the latest writes are lost. */
@@ -149,7 +152,11 @@ export class RedisModelNode {
       readDivergence: () => this.disk.divergence,
       writeDivergence: (divergence) => Boolean(Object.assign(this.disk, { divergence })),
       findSnapshot: () => undefined,
-      historySavedSinceNote: () => this.disk.saved,
+      readSighting: () => this.disk.sighting ?? "",
+      writeSighting: (sighting) =>
+        Boolean(Object.assign(this.disk, { sighting, saved: undefined })),
+      appendFileChangedAt: () => this.disk.changedAt ?? 0,
+      historySavedUnseen: () => this.disk.saved,
     } satisfies Partial<RedisSteps>;
   }
 }
