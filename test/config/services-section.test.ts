@@ -125,3 +125,14 @@ test("several services on one address leave a choice to prefer, and none to a no
     expect(holderOf(services, { "80": "b" })).toEqual(["a"]);
   }
 });
+
+test("a protocol that contradicts the address draws a warning", () => {
+  const { diagnostics } = loadDefinition(`cluster: edge
+nodes: { node1: 10.0.0.1 }
+services:
+  dns: { listen: 10.0.0.100:53/udp, protocol: tcp, servers: [10.0.1.1] }
+`);
+  expect(diagnostics.map(({ message }) => message)).toContain(
+    "service dns uses tcp, although its address ends with /udp",
+  );
+});

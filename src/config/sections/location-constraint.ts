@@ -46,6 +46,14 @@ export function readLocation(
   fields.finish();
   checkSubject(context, fields);
   checkPlace(context, fields, rules.length > 0);
+  if (
+    sets?.some((set) => set.role !== undefined) &&
+    rules.some((rule) => rule.role === undefined)
+  ) {
+    const message = `the role of a set is ignored with a rule, so ${label} applies to all roles`;
+    const hint = "write role beside the rule";
+    context.report.warning("IGNORED_OPTION", fields.value("sets")?.span, message, hint);
+  }
   const base = { kind: "location" as const, id, rules };
   const plain = rules.length === 0 ? { role, score } : {};
   return {
@@ -123,7 +131,8 @@ function readOneRule(
   fields.finish();
   const text = value && readText(context, value, `rule of ${label}`, RULE_EXAMPLE);
   if (value === undefined || text === undefined) return undefined;
-  const own = head.scoreAttribute === undefined ? { ...inherited, ...head } : head;
+  const usable = head.scoreAttribute === undefined ? inherited : defined({ role: inherited.role });
+  const own = { ...usable, ...head };
   return scored(context, readRule(context, { text, span: value.span }, owner, own), item);
 }
 

@@ -76,6 +76,11 @@ function readService(
   const fields = new MapFields(context, map, `service ${name}`, span);
   const listen = readListen(context, fields);
   const protocol = fields.choice("protocol", ["tcp", "udp"]) ?? listen?.protocol ?? "tcp";
+  if (listen?.protocol !== undefined && listen.protocol !== protocol) {
+    const message = `service ${name} uses ${protocol}, although its address ends with /${listen.protocol}`;
+    const hint = "remove protocol, or the end of the address";
+    context.report.warning("IGNORED_OPTION", fields.value("listen")?.span, message, hint);
+  }
   const implicit = defaultCheck(protocol);
   const check = readCheck(context, fields, `service ${name}`, implicit);
   const sorry = fields.has("sorry") ? readSorry(context, fields, listen) : undefined;

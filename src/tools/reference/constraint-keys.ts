@@ -45,10 +45,7 @@ export const CONSTRAINTS: EntrySection = {
         rule: [REQUIRED, "The condition."],
         score: [prose("that of the constraint"), "The score where it holds."],
         "score-attribute": [NONE, "A node attribute whose value is the score."],
-        role: [
-          prose("that of the constraint; any with score-attribute"),
-          "The role to which it applies.",
-        ],
+        role: [prose("that of the constraint"), "The role to which it applies."],
         id: [prose("generated"), "A name for the rule."],
       },
     },
