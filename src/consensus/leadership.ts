@@ -187,6 +187,6 @@ export function continueTransfer(core: RaftCore): void {
 
 export function onTransferTimer(core: RaftCore): void {
   if (core.transferTo === undefined) return;
-  core.note("warn", "transfer-failed", `${core.transferTo} did not take over as leader`);
+  core.note("warn", "transfer-failed", `${core.transferTo} did not take over as DC`);
   core.transferTo = undefined;
 }

@@ -45,7 +45,7 @@ function onOtherMessage(
   if (fromLeader) {
     if (core.role === "leader" && m.term === core.term) {
       core.lost.conflicting.set(from, core.founding);
-      core.note("error", "two-leaders", `${from} leads term ${m.term}, as does this node`);
+      core.note("error", "two-leaders", `${from} and this node are both the DC of term ${m.term}`);
       return;
     }
     core.becomeFollower(m.term, from);

@@ -54,8 +54,24 @@ function isExcused({ code, rows, resource }: Problem, report: StatusReport): boo
 export function stillDown(name: string, report: StatusReport): Undone | undefined {
   const service = report.services?.find((each) => `service ${each.name}` === name);
   if (service?.node && !hasQuorum(service)) return { code: "NO_SERVERS", service: service.name };
-  const rows = report.resources.filter(({ resource, managed }) => resource === name && !managed);
-  return unserved(rows, report).length > 0 ? { code: "NOT_RUNNING", resource: name } : undefined;
+  const rows = report.resources.filter(({ resource }) => resource === name);
+  const unmanaged = rows.filter(({ managed }) => !managed);
+  if (unserved(unmanaged, report).length > 0) return { code: "NOT_RUNNING", resource: name };
+  if (!lacksReplica(rows)) return undefined;
+  const text = `commits of ${name} wait, because no replica is running`;
+  return {
+    code: "PROBLEM",
+    problem: "AGENT_MESSAGE",
+    reason: "COMMITS_WAIT",
+    text,
+    resource: name,
+  };
+}
+
+/** A new primary reports only after some seconds that its commits wait. */
+function lacksReplica(rows: readonly ResourceReport[]): boolean {
+  const active = rows.filter(({ nodes }) => nodes.length > 0);
+  return active.length === 1 && active[0]!.replication?.commits !== undefined;
 }
 
 function disruptionsOf(problem: Problem, resources: readonly string[] | undefined): Disruption[] {

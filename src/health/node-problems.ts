@@ -4,6 +4,7 @@ import { contactAdvice, contactWords } from "../model/text/contact-words.ts";
 import { nodeList, nodeWords } from "../model/text/status-words.ts";
 import type { Problem } from "./problem.ts";
 import { problem } from "./problem.ts";
+import { canManageResources } from "./report-facts.ts";
 
 /** Reasons for a deliberate absence, which needs no warning. */
 const ON_PURPOSE: ReadonlySet<NodeReason["code"]> = new Set(["LEFT"]);
@@ -18,7 +19,7 @@ export function nodeProblems(row: NodeReport, report: StatusReport): Problem[] {
           ? `${detail}`
           : `unclean: ${detail ?? "it may still run resources"}`;
       const advice =
-        report.fencing.enabled && !isAlive(row) && !mayBeStarting(row)
+        report.fencing.enabled && !isAlive(row) && !mayBeStarting(row) && !isMinority(report)
           ? `if you know that it is off${confirmAdvice(report, node)}`
           : adviceFor(row);
       return [problem("NODE_UNCLEAN", { node, state, advice }, { node })];
@@ -63,6 +64,12 @@ function mayBeStarting(node: NodeReport): boolean {
   return contact?.code === "NEVER" && contact.forMs < STARTUP_MS;
 }
 
+/** `fence confirm` is useless on such a side, because it can give quorum only to half of the votes. */
+function isMinority(report: StatusReport): boolean {
+  const { quorate, votes, expected } = report.quorum;
+  return !quorate && 2 * votes < expected && !canManageResources(report);
+}
+
 /** Whether the tie-breaker could let a node start alone after this side has confirmed that it is off. */
 export function mustStayOff({ quorum: { quorate, tieBreaker } }: StatusReport): boolean {
   return !quorate && tieBreaker != null && tieBreaker.means !== "ping" && tieBreaker.state !== "ok";
@@ -94,7 +101,6 @@ export function quorumAdvice(report: StatusReport): string {
   const absent = nodes.filter(({ state }) => state === "offline" || state === "unclean");
   const restore = "bring back the nodes that are missing below, or their network";
   if (absent.every(isAlive)) return restore;
-  // `fence confirm` can give quorum only to half of the votes.
   if (2 * quorum.votes < quorum.expected) {
     if (absent.some(isAlive) || definition === null) return restore;
     return `${restore}; if all of them are off for good: paceline cluster recover`;
@@ -105,8 +111,14 @@ export function quorumAdvice(report: StatusReport): string {
 
 /** A fenced node may be booting. It may also be off, even after a boot if its device carried out an `off` late. */
 function powerAdvice({ name, why }: NodeReport): string | undefined {
-  if (why?.code !== "FENCED" || !why.hasPowerDevice) return undefined;
-  return `it may be booting; if it has no power and should run: paceline fence on ${name}`;
+  if (why?.code !== "FENCED") return undefined;
+  const powerOn =
+    why.hasPowerDevice && `if it has no power and should run: paceline fence on ${name}`;
+  if (!why.isConfirmed) return powerOn && `it may be booting; ${powerOn}`;
+  const removal = `if it is gone for good: paceline node remove ${name}`;
+  return ["boot it only where it can reach the other nodes", powerOn ?? [], removal]
+    .flat()
+    .join("; ");
 }
 
 function adviceFor(node: NodeReport): string | undefined {

@@ -148,8 +148,9 @@ function pendingProblem(row: ResourceReport, report: StatusReport): Problem | un
 function cleanupHelp({ resource, nextTry }: ResourceReport, { at }: StatusReport): string {
   const command = `paceline resource cleanup ${resource}`;
   if (nextTry === undefined) return `when the cause is gone: ${command}`;
-  const when = nextTry - at < 1_000 ? "now" : `in ${spanText(nextTry - at)}`;
-  return `it is tried again ${when}; to retry now: ${command}`;
+  if (nextTry - at < 1_000)
+    return `it is about to be tried again; for a further attempt: ${command}`;
+  return `it is tried again in ${spanText(nextTry - at)}; to retry now: ${command}`;
 }
 
 function stoppedProblem(

@@ -118,8 +118,8 @@ test("lists, wide tables and links are readable without marks", () => {
   expect(manualText(page, createPaint(false))).toEqual([
     "Title",
     "",
-    "  - one code, see other (paceline help other) and a part (paceline help other)",
-    "    of it",
+    "  - one code, see other (paceline help other) and a part (paceline help other,",
+    '    section "part") of it',
     "",
     "  it",
     "      yes: a",

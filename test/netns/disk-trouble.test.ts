@@ -13,6 +13,8 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { FollowedPage } from "../support/followed-page.ts";
+import { labTerminals } from "../support/lab-terminals.ts";
 import { definition, log, NAMES, ONE_DUMMY, report, settled } from "../support/patient-lab.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -62,8 +64,11 @@ describe.skipIf(lacks(NAMESPACES))("the disk of a real daemon", { timeout: 120_0
       log(node).includes("cannot write to the state directory"),
     );
     expect(log(node)).toContain("free space or repair the file system");
+    const page = new FollowedPage("damaged-state", labTerminals(lab));
+    await page.follow("A disk that cannot be written", first.name, 1);
     rmSync(filler);
     remount(node.stateDir, "size=8m");
+    await page.follow("A disk that cannot be written");
     await settled(lab.nodes);
     const last = versions.at(-1) ?? "";
     await until("it has the last definition", async () => textOf(node) === last);

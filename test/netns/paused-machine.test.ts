@@ -6,7 +6,9 @@ import { Lab } from "../../src/tools/lab/lab.ts";
 import { pidsIn, until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { tryKill } from "../../src/tools/lab/process-tree.ts";
+import { FollowedPage } from "../support/followed-page.ts";
 import { formed } from "../support/formed-cluster.ts";
+import { labTerminals } from "../support/lab-terminals.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 describe.skipIf(lacks(NAMESPACES))(
@@ -65,7 +67,7 @@ resources:
       expect(count("stop")).toBe(0);
     }
 
-    test("resets itself, and status reports the overlap", async () => {
+    test("resets itself, status reports the overlap, and the manual ends the report", async () => {
       const [holder, other] = await pausedAndReplaced();
       signalAll(holder, "SIGCONT");
       await expectResetWithoutStop(holder);
@@ -74,6 +76,10 @@ resources:
         (await other.paceline("status")).stdout.includes("node1 was recorded as off"),
       );
       expect(count("stop")).toBe(0);
+      holder.start();
+      await formed(lab.nodes);
+      const page = new FollowedPage("missing-nodes", labTerminals(lab));
+      await page.follow("A node ran while it counted as off", other.name);
     });
 
     test("whose daemon has died is left to the next daemon by its guardian", async () => {

@@ -3,10 +3,12 @@ import { afterEach, describe, expect, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
+import { FollowedPage } from "../support/followed-page.ts";
 import { isFormed } from "../support/formed-cluster.ts";
 import { startArbiter } from "../support/lab-arbiter.ts";
-import { boot, succeeds, untilStatus } from "../support/lab-outage.ts";
+import { boot, untilStatus } from "../support/lab-outage.ts";
 import { blockPort } from "../support/lab-switch.ts";
+import { labTerminals } from "../support/lab-terminals.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const VIP = "10.77.0.100";
@@ -126,8 +128,8 @@ describe.skipIf(lacks(NAMESPACES))("two nodes that lose each other", { timeout: 
     const confirm = ["fence", "confirm", "node1", "--yes"];
     const refused = await node2.paceline(...confirm);
     expect(refused).toMatchObject({ code: 1, stderr: expect.stringContaining("--stays-off") });
-    await succeeds(node2, ...confirm, "--stays-off");
-    await untilStatus(node2, "keep node1 off until the tie-breaker answers");
+    const page = new FollowedPage("missing-nodes", labTerminals(lab));
+    await page.follow("If the tie-breaker does not answer", "node2");
     blockPort(lab, "7799", []);
     await untilStatus(node2, "arbiter ok");
     boot(node1);

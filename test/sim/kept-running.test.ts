@@ -98,6 +98,34 @@ test("the guardian stops a resource that only depends on one in maintenance", ()
   expect(acts).toEqual(["guardian stops r1 node1"]);
 });
 
+test("a primary that is kept for a resource in maintenance is not replaced", () => {
+  const resources = `  data: { agent: stateful }
+  data-set: { clone: data, meta: { promotable: true } }
+  gate: { agent: dummy }
+constraints:
+  colocation: [{ resource: gate, with: "data-set:Promoted" }]
+  order: [{ first: "data-set:promote", then: "gate:start" }]
+`;
+  const { cluster, acts } = graceCluster({ nodes: 3, fencing: "none", resources });
+  for (const [at, { name: node }] of cluster.hosts.entries()) {
+    const score = { name: "master-data", node, value: `${9 - at}` };
+    asked(cluster, { method: "attribute", action: "set", scope: "permanent", ...score });
+  }
+  cluster.runFor(1_000);
+  const override = { id: "unmanage:gate", kind: "unmanage", target: "gate", author: "jo" } as const;
+  asked(cluster, { method: "override-set", override });
+  cluster.runFor(500);
+  crash(cluster);
+  asked(cluster, { method: "override-remove", ids: [override.id] });
+  cluster.runFor(AWAY_MS);
+  const ofData = () => acts.filter((act) => /(mote|stops?) data/.test(act));
+  expect(ofData()).toEqual(["promote data node1"]);
+  cluster.host("node1").powerOff();
+  asked(cluster, { method: "fence", action: "confirm", target: "node1", author: "jo" });
+  cluster.runFor(AWAY_MS);
+  expect(ofData()).toEqual(["promote data node1", "promote data node2"]);
+});
+
 test("maintenance ends just after the holder was cut off: the group waits for a confirmation", () => {
   const { cluster, acts, end } = inMaintenance("unmanage", "db");
   isolate(cluster, "node1");

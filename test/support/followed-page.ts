@@ -125,7 +125,7 @@ function normalized(line: string, alike: readonly string[]): string {
     .replace(/\bnode\d\b/g, (name) => (alike.includes(name) ? "NODE" : name))
     .replace(/\bincident \S+|[\d-]+T[\d:]+Z|\d\d:\d\d:\d\d/g, "TIME")
     .replace(/\b(\d+ min )?[\d.]+ (ms|s|min)\b/g, "SPAN")
-    .replace(/\b(term|transition) \d+|-server:\d| \d+ times| \d+ warnings?/g, "$1")
+    .replace(/\b(term|transition) \d+|(?<=-server|disk):\d| \d+ times| \d+ warnings?/g, "$1")
     .replace(/\s+/g, " ")
     .trim();
 }

@@ -362,5 +362,5 @@ test("what failed everywhere and is tried again says when", () => {
     findProblems(report({ resources: [resource("web", { ...row, nextTry })] }))[0]?.help;
   const command = "to retry now: paceline resource cleanup web";
   expect(helpOf(NOW + 20_000)).toBe(`it is tried again in 20 s; ${command}`);
-  expect(helpOf(NOW)).toBe(`it is tried again now; ${command}`);
+  expect(helpOf(NOW)).toMatch(/^it is about to be tried again; .*resource cleanup web$/);
 });

@@ -103,6 +103,11 @@ export async function readyNode(
   return await removeForNode(context, "maintenance", name, options);
 }
 
+const FROM_FILE =
+  "if no running node has any state left, the cluster starts from the nodes' own cluster.yaml, so read those files first";
+const ERASE_ABSENT =
+  "a node that is absent now must not return with its old state: delete its /var/lib/paceline first";
+
 /** `paceline node recover`. */
 export async function recoverNodes(
   context: CliContext,
@@ -110,7 +115,7 @@ export async function recoverNodes(
 ): Promise<ExitCode> {
   const effect =
     "changes that no running node has stored will be lost, so resources that were stopped by hand may start";
-  if (options.dryRun) return showDryRun(context, [effect]);
+  if (options.dryRun) return showDryRun(context, [effect, FROM_FILE, ERASE_ABSENT]);
   const question = `Without the lost state, ${effect}. Continue?`;
   if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");
@@ -121,6 +126,7 @@ export async function recoverNodes(
   );
   if (context.json) printJson(context, result);
   else context.out(`accepted the loss on ${result.nodes.join(", ")}; see: paceline status\n`);
+  context.err(`warning: ${ERASE_ABSENT}\n`);
   return EXIT.ok;
 }
 

@@ -1,13 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { oneLine } from "../../core/listed-text.ts";
+import { findProblems } from "../../health/problems.ts";
+import { isPrimary } from "../../health/report-facts.ts";
 import type { ControlClient } from "../../io/control/control-client.ts";
 import { reportAttribute } from "../../model/agents/agent-report.ts";
 import type { ResourceReport, StatusReport } from "../../model/reports/status-report.ts";
+import { type AwaitedState, awaitState } from "../common/awaited-state.ts";
 import { type CliContext, printJson, withClient } from "../common/cli-context.ts";
 import { CliError, usageError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { showDryRun } from "../common/dry-run.ts";
 import { currentStatus } from "../common/override-change.ts";
-import type { DryRunOptions } from "../common/program-options.ts";
+import { type DryRunOptions, type WaitOptions, waitMs } from "../common/program-options.ts";
 import { knownNode, knownRows } from "../common/report-names.ts";
 
 const POLL_MS = 200;
@@ -24,8 +28,9 @@ export async function chooseData(
   context: CliContext,
   target: string,
   nodeName: string,
-  { acceptLoss, dryRun }: DryRunOptions & { readonly acceptLoss: boolean },
+  options: DryRunOptions & WaitOptions & { readonly acceptLoss: boolean },
 ): Promise<ExitCode> {
+  const { acceptLoss, dryRun } = options;
   return await withClient(context, async (client) => {
     const status = await statusAfterStart(client, target, nodeName);
     const node = knownNode(status, nodeName);
@@ -39,17 +44,55 @@ export async function chooseData(
     const { resource, offer } = choice;
     const isAllowed = (each: string): boolean => acceptLoss || each.startsWith("first ");
     const effect = `${target} continues with the data on ${node}; the other nodes copy it`;
-    if (dryRun && isAllowed(offer)) return showDryRun(context, [effect], { resource, node });
+    if (dryRun && isAllowed(offer)) {
+      const effects = [
+        effect,
+        ...(offer.startsWith("first ") ? [] : losses(status, resource, node)),
+      ];
+      return showDryRun(context, effects, { resource, node });
+    }
     if (!isAllowed(offer) || !(await answer(client, { node, resource, offer }, isAllowed))) {
       throw usageError(
         `${node} may lack confirmed writes of ${target}`,
         `to continue without them: paceline resource choose-data ${target} ${node} --accept-loss`,
       );
     }
+    if (!context.json) context.out(`${effect}\n`);
+    const timeoutMs = waitMs(options);
+    if (timeoutMs !== undefined) await awaitState(client, timeoutMs, promotion(resource, node));
     if (context.json) printJson(context, { resource, node });
-    else context.out(`${effect}\n`);
+    else if (timeoutMs !== undefined) context.out(`${target} is promoted on ${node}\n`);
     return EXIT.ok;
   });
+}
+
+/** The cluster cannot count the missing writes, but the agent says why there may be some. */
+function losses(status: StatusReport, resource: string, node: string): string[] {
+  const reasons = findProblems(status)
+    .filter((each) => each.code === "AGENT_MESSAGE" && each.severity === "error")
+    .filter((each) => each.resource === resource && each.node === node)
+    .map(({ text }) => ` (${oneLine(text)})`);
+  return [`confirmed writes that ${node} lacks are lost${reasons[0] ?? ""}`];
+}
+
+/** The agents elect the chosen copy in their next monitors, which are not part of any transition. */
+function promotion(resource: string, node: string): AwaitedState {
+  const goal = `${resource} is promoted on ${node}`;
+  const isChosen = (row: ResourceReport): boolean =>
+    row.resource === resource && row.nodes.includes(node) && isPrimary(row);
+  return {
+    goal,
+    missing: ({ resources }) =>
+      resources.some(isChosen)
+        ? []
+        : [
+            {
+              code: "NO_PRIMARY",
+              text: "it is not promoted yet",
+              help: `paceline explain ${resource}`,
+            },
+          ],
+  };
 }
 
 function withoutChoice(

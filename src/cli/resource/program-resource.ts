@@ -5,7 +5,14 @@ import {
   commandGroup,
   type OptionSpec,
 } from "../common/command-maker.ts";
-import { DRY_RUN, OVERRIDE, REMOVAL, TEMPORARY, WAIT } from "../common/program-options.ts";
+import {
+  DRY_RUN,
+  OVERRIDE,
+  REMOVAL,
+  readSpan,
+  TEMPORARY,
+  WAIT,
+} from "../common/program-options.ts";
 import type { PlaceOptions } from "./resource-command.ts";
 
 const ENDS_WRITES = ["--force", "end a long write on the primary without asking"] as const;
@@ -157,7 +164,11 @@ function addAgentVerbs(add: Add): void {
         acceptLoss: "acceptLoss" in options,
       });
     },
-    [["--accept-loss", "even if that node lacks confirmed writes"], DRY_RUN],
+    [
+      ["--accept-loss", "even if that node lacks confirmed writes"],
+      [WAIT[0], "wait until that node is promoted (default: 60s)", readSpan],
+      DRY_RUN,
+    ],
   );
   add(
     "fail <resource>",

@@ -69,7 +69,14 @@ function replicationProblems(source: Source, rows: readonly ResourceReport[]): S
       ...(isSteadyReplica(row) && row.replication && { state: row.replication.state }),
       isBanned: isBanned(source, row),
     }));
-  const values = { resource, primary: primary.nodes[0] ?? "", replicas };
+  const { replication } = primary;
+  const writesAlone = replicas.length === 0 && replication !== undefined && !replication.commits;
+  const values = {
+    resource,
+    primary: primary.nodes[0] ?? "",
+    replicas,
+    ...(writesAlone && { writesAlone }),
+  };
   return [...found, warning("NO_TAKEOVER", values, { resource })];
 }
 

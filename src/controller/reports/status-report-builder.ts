@@ -186,10 +186,12 @@ function absentState(source: ReportSource, name: string): { state: NodeState; wh
     }
     case "fenced": {
       const hasPowerDevice = powerLevels(definition.fencing, name).length > 0;
-      return {
-        state: "offline",
-        why: { code: "FENCED", ...(hasPowerDevice && { hasPowerDevice }) },
+      const isConfirmed = openFencing(cib.fencing, name)?.outcome === "confirmed-by-operator";
+      const facts = {
+        ...(hasPowerDevice && { hasPowerDevice }),
+        ...(isConfirmed && { isConfirmed }),
       };
+      return { state: "offline", why: { code: "FENCED", ...facts } };
     }
     case "lost": {
       const mayRun = definition.choices.fencingEnabled;

@@ -1,5 +1,6 @@
 import { splitList } from "../../core/listed-text.ts";
 import type { Problem } from "../../health/problem.ts";
+import { pageOf } from "../../health/problem-pages.ts";
 
 /** A problem as the page lays it out. */
 export interface ShownProblem extends Pick<Problem, "code" | "reason" | "severity"> {
@@ -16,7 +17,10 @@ export type HelpPart = string | { readonly command: string };
 /** A longer headline is divided, if it has a place for that. */
 const TITLE_MAX = 60;
 
-export function shownProblem({ code, reason, severity, text, help = "" }: Problem): ShownProblem {
+export function shownProblem(problem: Problem): ShownProblem {
+  const { code, reason, severity, text } = problem;
+  const page = pageOf(problem);
+  const help = [problem.help, page && `see paceline help ${page}`].filter(Boolean).join("; ");
   const { headline, items } = splitList(text);
   const divided =
     headline.length > TITLE_MAX

@@ -283,14 +283,23 @@ export const RESOURCE_ENTRIES = {
       `if this persists, see the server's log on ${node}, and: paceline explain ${resource}`,
     example: { resource: "db", node: "node2", state: "disconnected" },
   }),
-  NO_TAKEOVER: entry<{ resource: string; primary: string; replicas?: readonly UnfitReplica[] }>({
+  NO_TAKEOVER: entry<{
+    resource: string;
+    primary: string;
+    replicas?: readonly UnfitReplica[];
+    writesAlone?: boolean;
+  }>({
     severity: "error",
     impact: "at-risk",
     meaning: "No replica could be promoted.",
-    message: ({ resource, primary, replicas }) =>
+    message: ({ resource, primary, replicas, writesAlone }) =>
       withList(
         `no node could take over ${resource} if ${primary} failed`,
-        replicas?.length === 0 ? ["no replica is running"] : (replicas ?? []).map(unfitText),
+        replicas?.length === 0
+          ? [
+              `no replica is running${writesAlone ? `, so new writes are stored only on ${primary}` : ""}`,
+            ]
+          : (replicas ?? []).map(unfitText),
       ),
     remedy: ({ resource }) =>
       `a replica must be running, up to date and allowed to be promoted: paceline explain ${resource}`,

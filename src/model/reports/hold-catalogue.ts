@@ -168,7 +168,7 @@ export const HOLDS = {
   },
   NOT_JOINED: {
     stage: "orders",
-    reason: "The other nodes may count this one as off, which its coordinator may not know.",
+    reason: "The other nodes may count this one as off, which its DC may not know.",
     waitsFor: ({ nodes }) => `${nodes} to join a quorum`,
   },
   WATCHDOG: {

@@ -16,7 +16,8 @@ export type NodeReason =
   /** `active` lists the unmanaged resources that it left running. */
   | { readonly code: "LEFT"; readonly active?: readonly string[] }
   | { readonly code: "LEAVING" }
-  | { readonly code: "FENCED"; readonly hasPowerDevice?: true }
+  /** `isConfirmed`: an operator has stated that it is off. */
+  | { readonly code: "FENCED"; readonly hasPowerDevice?: true; readonly isConfirmed?: true }
   /** It is in the view, but its fencing record is still open. */
   | { readonly code: "COUNTED_OFF" }
   /** It disappeared without leaving. With `mayRun`, its resources may be active until it is fenced. */

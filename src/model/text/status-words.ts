@@ -28,7 +28,7 @@ const NODE: Words<NodeReason> = {
   LEFT: ({ active = [] }) =>
     active.length === 0 ? "left cleanly" : `left, and still runs ${active.join(", ")}`,
   LEAVING: () => "leaving",
-  FENCED: () => "fenced",
+  FENCED: ({ isConfirmed }) => (isConfirmed ? "confirmed off by an operator" : "fenced"),
   LOST: ({ mayRun, contact, grace, isOwnGrace }) => {
     const how = contactWords(contact);
     if (isOwnGrace) return `unreachable from this side: ${how ?? "no heartbeat"}`;

@@ -68,12 +68,15 @@ function indented(text: string, indent: number): string[] {
   return wordWrap(text, WIDTH - indent).map((line) => " ".repeat(indent) + line);
 }
 
-/** Strips inline markup. A link to another page is followed by the command that shows that page. */
+/** Strips inline markup. A link is followed by the command that shows its page, and by the name of its section. */
 function inlineText(token: Token | Tokens.TableCell): string {
   if ("tokens" in token && token.tokens !== undefined) {
     const text = token.tokens.map((part) => inlineText(part)).join("");
-    const page = "type" in token && token.type === "link" ? linkedPage(token.href) : undefined;
-    return page === undefined ? text : `${text} (paceline help ${page})`;
+    const isLink = "type" in token && token.type === "link";
+    const page = isLink ? linkedPage(token.href) : undefined;
+    const section = isLink ? linkedSection(token.href, text) : undefined;
+    const target = [page && `paceline help ${page}`, section].filter(Boolean).join(", ");
+    return target === "" ? text : `${text} (${target})`;
   }
   return "text" in token && typeof token.text === "string" ? token.text.replaceAll("\n", " ") : "";
 }
@@ -81,4 +84,11 @@ function inlineText(token: Token | Tokens.TableCell): string {
 /** The page of the manual, or the file of all settings, that a link leads to. */
 export function linkedPage(href: string): string | undefined {
   return /(?:^|\/)([a-z-]+)\.(?:md|yaml)(?:#.*)?$/.exec(href)?.[1];
+}
+
+/** Names the section of the manual that a link leads to, unless the link's own text does. */
+export function linkedSection(href: string, text: string): string | undefined {
+  const title = /^(?:[a-z-]+\.md)?#(.+)$/.exec(href)?.[1]?.replaceAll("-", " ");
+  const letters = (words: string): string => words.toLowerCase().replace(/[^a-z0-9]/g, "");
+  return title === undefined || letters(text) === letters(title) ? undefined : `section "${title}"`;
 }

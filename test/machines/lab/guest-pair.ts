@@ -105,8 +105,7 @@ export class GuestPair {
     for (const [, block = "", sample = "…"] of section!.matchAll(BLOCK_AND_SAMPLE)) {
       const step = async (guest: Guest): Promise<void> => {
         const output = await guest.sh(`${block}sync`);
-        console.log("@@@", block, output);
-        expect(differences(sample, output), `${block}${output}`).toEqual([]);
+        expect(differences(sample, output, ["node1", "node2"]), `${block}${output}`).toEqual([]);
       };
       const run = READS.test(block) ? (guest: Guest) => eventually(() => step(guest)) : step;
       await Promise.all(places[block.split("\n")[0]!]!.map(run));
