@@ -2,7 +2,7 @@
 # follow the DRBD primary. Enter your own BMCs below.
 #
 # Prepare the nodes as in `paceline help drbd`, then run `paceline node check`. Without DRBD's handlers a failover
-# can lose data, and without the drop-in for nfsdcld every stop fails.
+# can lose data, and without the drop-ins for nfsdcld and fsidd a stop fails.
 cluster: files
 nodes: { node1: 10.77.0.1, node2: 10.77.0.2 }
 

@@ -44,11 +44,11 @@ test("node check names settings that cannot work", async () => {
       paceline node check || echo failed
       mv /etc/drbd.d/nfs.res.good /etc/drbd.d/nfs.res`);
   await pair.paceline(node, "node standby node1 --wait 10min");
-  await node.sh("mv /etc/systemd/system/nfsdcld.service.d /root; systemctl daemon-reload");
+  await node.sh("mv /etc/systemd/system/{nfsdcld,fsidd}.service.d /root; systemctl daemon-reload");
   expect(await checkWith("s,paceline drbd fence-peer,/usr/lib/drbd/crm-fence-peer.sh,")).toMatch(
-    /crm-fence-peer.sh needs another cluster manager.*nfsdcld would keep.*failed/s,
+    /crm-fence-peer.sh needs another cluster manager.*nfsdcld would keep.*fsidd would keep.*failed/s,
   );
-  await node.sh("mv /root/nfsdcld.service.d /etc/systemd/system; systemctl daemon-reload");
+  await node.sh("mv /root/{nfsdcld,fsidd}.service.d /etc/systemd/system; systemctl daemon-reload");
   expect(await checkWith("s/disk { fencing/net { fencing/")).toMatch(
     /nfs.res:5.*under "disk".*failed/s,
   );

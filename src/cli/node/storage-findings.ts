@@ -50,22 +50,27 @@ function autoPromoteFindings({ policy }: Definition): Finding[] {
     }));
 }
 
-/** The agent nfsserver prefers Debian's init script, and then does not stop nfsdcld before it unmounts its directory. */
+/** These keep a database in /var/lib/nfs open. fsidd came with nfs-utils 2.6.3. */
+const NFS_HELPERS = ["nfsdcld", "fsidd"];
+
+/** The agent nfsserver prefers Debian's init script, and then does not stop the helpers before it unmounts their directory. */
 async function nfsFindings({ policy }: Definition): Promise<Finding[]> {
   const server = resolvedPrimitives(policy).find(
     ({ agent, params }) => agent.type === "nfsserver" && plainValue(params, "nfs_shared_infodir"),
   );
   if (server === undefined || !existsSync("/etc/init.d/nfs-kernel-server")) return [];
-  const { stdout } = await runTool(
-    ["systemctl", "show", "-p", "LoadState,PartOf,BindsTo", "nfsdcld.service"],
-    { timeoutMs: 10_000 },
-  );
-  if (!stdout.includes("LoadState=loaded") || stdout.includes("nfs-server.service")) return [];
-  return [
-    {
+  const findings: Finding[] = [];
+  for (const helper of NFS_HELPERS) {
+    const { stdout } = await runTool(
+      ["systemctl", "show", "-p", "LoadState,PartOf,BindsTo", `${helper}.service`],
+      { timeoutMs: 10_000 },
+    );
+    if (!stdout.includes("LoadState=loaded") || stdout.includes("nfs-server.service")) continue;
+    findings.push({
       code: "NFSDCLD_STAYS",
-      message: `${server.id}: nfsdcld would keep /var/lib/nfs busy, so every stop would fail and get this node fenced`,
-      hint: "give nfsdcld.service a drop-in with PartOf=nfs-server.service: paceline help drbd",
-    },
-  ];
+      message: `${server.id}: ${helper} would keep /var/lib/nfs busy, so a stop would fail and get this node fenced`,
+      hint: `give ${helper}.service a drop-in with PartOf=nfs-server.service: paceline help drbd`,
+    });
+  }
+  return findings;
 }
