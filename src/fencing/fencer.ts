@@ -285,7 +285,11 @@ export class Fencer implements Machine<FencerInput, FencerOutput> {
       if (event.kind === "powered") {
         const message = event.ok ? `${target} has power again` : `${target} stays without power`;
         const level = event.ok ? "info" : "warn";
-        this.#outputs.push(note(level, "power-on", `${message}: ${event.detail}`, { target }));
+        this.#outputs.push(
+          note(level, "power-on", event.detail ? `${message}: ${event.detail}` : message, {
+            target,
+          }),
+        );
         continue;
       }
       if (event.ok && operation !== "on") this.#breaker.add(target, now);

@@ -8,6 +8,7 @@ import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { tryKill } from "../../src/tools/lab/process-tree.ts";
 import { FollowedPage } from "../support/followed-page.ts";
 import { formed } from "../support/formed-cluster.ts";
+import { boot } from "../support/lab-outage.ts";
 import { labTerminals } from "../support/lab-terminals.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -76,7 +77,7 @@ resources:
         (await other.paceline("status")).stdout.includes("node1 was recorded as off"),
       );
       expect(count("stop")).toBe(0);
-      holder.start();
+      boot(holder);
       await formed(lab.nodes);
       const page = new FollowedPage("missing-nodes", labTerminals(lab));
       await page.follow("A node ran while it counted as off", other.name);

@@ -18,7 +18,10 @@ export function labTerminals(lab: Lab): Terminals {
       const paceline = `paceline() { ${yes}; ${cli.map(shellWord).join(" ")} "$@"; }`;
       const { code, stdout } = await node.exec("sh", "-ec", `exec 2>&1; ${paceline}\n${script}`);
       if (code !== 0) throw new Error(`${script} on ${name} exited with ${code}:\n${stdout}`);
-      return stdout.replaceAll(node.stateDir, "/var/lib/paceline");
+      return lab.nodes.reduce(
+        (text, { stateDir }) => text.replaceAll(stateDir, "/var/lib/paceline"),
+        stdout,
+      );
     },
   };
 }
