@@ -54,7 +54,11 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap"))("MariaDB's packages", { timeout
   }
 
   beforeAll(async () => {
-    const tree = debianRoot(["systemd systemd-sysv iproute2", ...PACKAGES].join(" "));
+    const tree = debianRoot(
+      ["systemd systemd-sysv iproute2", ...PACKAGES].join(" "),
+      "",
+      "bookworm",
+    );
     const script = join(ROOT, "test/roots/upgrade-packages.sh");
     trixie = `${execFileSync(script, [tree, "trixie", ...PACKAGES])}`.trim();
     scratch = mkdtempSync(join(tmpdir(), "paceline-packages-"));

@@ -12,7 +12,7 @@ const scratch = scratchDirectory("paceline-testing");
 afterAll(scratch.remove);
 const pair = new GuestPair({
   address: "db-ip",
-  image: async () => ({ ...(await prepareImage("apparmor", scratch.path)), isAudited: true }),
+  image: () => prepareImage("apparmor", scratch.path),
 });
 
 /** Two guests are enough for a copy and a switchover. */

@@ -9,7 +9,7 @@ import { debianRoot } from "../support/debian-root.ts";
 import { CONTAINERS, lacks } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_4 } from "../support/released-build.ts";
 
-/** Three bare Debian 12 machines, without Node.js, that begin with release 0.4. */
+/** Three bare Debian 13 machines, without Node.js, that begin with release 0.4. */
 const scratch = scratchDirectory("paceline-lifecycle");
 let room: MachineRoom;
 let containers: readonly Machine[] = [];

@@ -65,7 +65,7 @@ function debianLayer(architecture: Architecture, work: string): string {
     ...["man", "locale", "info"].map((name) => `--dpkgopt=path-exclude=/usr/share/${name}/*`),
     // mmdebstrap copies these from the build host.
     '--customize-hook=rm -f "$1/etc/hostname" "$1/etc/resolv.conf"',
-    ...["bookworm", file],
+    ...["trixie", file],
   ]);
   return file;
 }

@@ -39,9 +39,16 @@ export async function setup(project: TestProject): Promise<() => void> {
 
 /** Makes an image that has the package of this checkout. Its disk is in the directory. */
 export async function prepareImage(kind: ImageKind, directory: string): Promise<GuestImage> {
-  const image = { base: baseImage(kind), disk: join(directory, "installed.qcow2") };
-  await installPackage(image);
+  const bare = bareImage(kind);
+  const image = { ...bare, disk: join(directory, "installed.qcow2") };
+  await installPackage(bare, image.disk);
   return image;
+}
+
+/** An image without paceline. */
+export function bareImage(kind: ImageKind): GuestImage {
+  const base = baseImage(kind);
+  return { base, disk: join(base, "root.img"), ...(kind !== "cluster" && { security: kind }) };
 }
 
 function requireHost(): void {
@@ -62,7 +69,7 @@ function requireHost(): void {
 }
 
 /** The image is built again when its script changes. */
-export function baseImage(kind: ImageKind): string {
+function baseImage(kind: ImageKind): string {
   const version = createHash("sha256").update(readFileSync(BUILD_IMAGE)).digest("hex").slice(0, 12);
   const directory = join(CACHE, `${kind}-${version}`);
   if (existsSync(join(directory, "root.img"))) return directory;
@@ -75,8 +82,8 @@ export function baseImage(kind: ImageKind): string {
 }
 
 /** Runs the README's command once, in a guest whose disk all others start from. */
-async function installPackage({ base, disk }: GuestImage): Promise<void> {
-  const lab = new MachineLab({ base, disk: join(base, "root.img") });
+async function installPackage(bare: GuestImage, disk: string): Promise<void> {
+  const lab = new MachineLab(bare);
   try {
     const guest = new Guest(lab, 5, shareArguments(lab.directory), 1);
     buildPackage("x64", lab.directory);

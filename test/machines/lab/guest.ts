@@ -130,19 +130,24 @@ export class Guest {
     return this.file("run");
   }
 
-  /** A login takes seconds under emulation, so each boot has one shared connection. */
-  async #ssh(...args: string[]): Promise<string> {
+  /** The command line of the host that runs ssh with these arguments. */
+  sshCommand(...args: string[]): string[] {
+    // A login takes seconds under emulation, so each boot has one shared connection.
     const options = [...SSH_OPTIONS, `ControlPath=${this.file(`ssh${this.boots}`)}`];
-    const ssh = [
-      "ssh",
-      "-F",
-      "none",
-      "-i",
-      join(this.#lab.image.base, "key"),
-      ...options.map((each) => `-o${each}`),
-    ];
-    const command = this.#lab.inside(...ssh, `root@10.76.0.${this.number}`, ...args);
-    const { exitCode, stdout } = await execa("ip", command, {
+    const key = join(this.#lab.image.base, "key");
+    const ssh = ["ssh", "-F", "none", "-i", key, ...options.map((each) => `-o${each}`)];
+    return ["ip", ...this.#lab.inside(...ssh, `root@10.76.0.${this.number}`, ...args)];
+  }
+
+  /** A shell command for the host that cuts the power. */
+  get powerCut(): string {
+    return [POWER_SWITCH, this.file("qmp"), "/dev/null", "set", "power", "0"]
+      .map(shellWord)
+      .join(" ");
+  }
+
+  async #ssh(...args: string[]): Promise<string> {
+    const { exitCode, stdout } = await execa("ip", this.sshCommand(...args).slice(1), {
       stdin: "ignore",
       stderr: "ignore",
       reject: false,

@@ -11,8 +11,8 @@ export interface GuestImage {
   readonly base: string;
   /** The root disk from which a guest's own is derived. */
   readonly disk: string;
-  /** Without auditing, which costs time, the kernel does not log the denials of AppArmor. */
-  readonly isAudited?: boolean;
+  /** The security module that enforces a policy. Only then is auditing on, which costs time. */
+  readonly security?: "apparmor" | "selinux";
 }
 
 let count = 0;

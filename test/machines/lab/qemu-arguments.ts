@@ -22,11 +22,17 @@ const KERNEL_ARGUMENTS = [
   "systemd.show_status=0 systemd.mask=systemd-logind.service systemd.mask=systemd-journal-flush.service",
 ].join(" ");
 
+const SECURITY_ARGUMENTS = {
+  none: "audit=0",
+  apparmor: "audit=1",
+  selinux: "audit=1 security=selinux enforcing=1 sysctl.kernel.printk_ratelimit=0",
+};
+
 /** The machine type is microvm, because on others the kernel finds a second clock and corrects the slowed one. */
 export function machineArguments(lab: MachineLab, number: number, slow: number): string[] {
   const name = `node${number}`;
   const path = join(lab.directory, name);
-  const audit = `audit=${lab.image.isAudited ? 1 : 0}`;
+  const audit = SECURITY_ARGUMENTS[lab.image.security ?? "none"];
   const ports = Object.entries(PORTS).flatMap(([port, { mac }]) => [
     ["-netdev", `tap,id=${port},ifname=${name}${port},script=no,downscript=no`],
     ["-device", `virtio-net-pci,netdev=${port},romfile=,mac=52:54:00:00:${mac}:0${number}`],

@@ -61,6 +61,10 @@ paceline is installed, and runs nothing yet. Next:
   2. on every node: systemctl enable --now paceline
 END
 	fi
+	# Debian's policy has this boolean. With it off, the CLI itself would crash, and so cannot give this advice.
+	if [ "$(getsebool allow_execmem 2>/dev/null)" = "allow_execmem --> off" ]; then
+		echo "With SELinux, first run: semodule --install /usr/share/doc/paceline/examples/paceline.cil"
+	fi
 	if [ -e /usr/local/lib/systemd/system/paceline.service ]; then
 		echo "The service of an earlier 'paceline install' hides this one: /usr/local/bin/paceline uninstall"
 	fi

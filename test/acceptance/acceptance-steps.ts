@@ -1,16 +1,17 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
+import { shellWord } from "../../src/core/shell-word.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
-import { ip, run, until } from "../../src/tools/lab/lab-commands.ts";
+import { ip, run } from "../../src/tools/lab/lab-commands.ts";
 import { builtPackage } from "../support/built-package.ts";
 import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
 import { commandLines, fenced, manualPage, manualSection } from "../support/manual-blocks.ts";
-import { CONTAINERS, IPMI, lacks } from "../support/prerequisites.ts";
+import { IPMI } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_4 } from "../support/released-build.ts";
 import { CHROMIUM, openPage } from "./installed-page.ts";
-import { bareDebian, type Machine, MachineRoom, VIP } from "./machines.ts";
+import type { Answers, RoomMachine as Machine, Room } from "./room.ts";
 
 /*
  * The acceptance test: two machines with systemd get the .deb and its declared dependencies. Other software is
@@ -27,13 +28,16 @@ function lineOf(page: string, start: string): string {
   return line;
 }
 
-const YES: [RegExp, string][] = [[/\[(Y\/n|y\/N)\]/, "y"]];
+const PAGE_MS = 120_000;
+const YES: Answers = [[/\[(Y\/n|y\/N)\]/, "y"]];
 
-const needs = [CONTAINERS, "mmdebstrap", "curl", CHROMIUM, IPMI, GIT_HISTORY];
-describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () => {
+export const ACCEPTANCE_NEEDS = ["mmdebstrap", "curl", CHROMIUM, IPMI, GIT_HISTORY];
+
+/** Defines the tests. `openRoom` returns two machines that have booted. */
+export function testInstalledPackage(openRoom: () => Promise<Room>): void {
   const scratch = scratchDirectory("paceline-acceptance");
   const bmcs = new Map<Machine, IpmiSim>();
-  let room: MachineRoom;
+  let room: Room;
   let node1: Machine;
   let node2: Machine;
   let deb: string;
@@ -42,17 +46,16 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
 
   beforeAll(async () => {
     deb = process.env["PACELINE_DEB"] ?? builtPackage("deb", scratch.path, { isQuick: false });
-    room = new MachineRoom(["node1", "node2"], bareDebian());
+    room = await openRoom();
     [node1, node2] = room.machines as [Machine, Machine];
-    await room.onAll((machine) => machine.boot());
-  }, 900_000);
+  }, 3_600_000);
 
   beforeEach(() => {
     if (hasFailed) throw new Error("an earlier step has failed");
     onTestFailed(async () => {
       hasFailed = true;
       const log = "paceline status; journalctl --no-pager -u paceline -n 40; true";
-      for (const machine of room.machines) console.log((await machine.run("sh", "-c", log)).stdout);
+      for (const machine of room.machines) console.log(await machine.shell(log).catch(String));
     });
   });
 
@@ -63,34 +66,50 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
   });
 
   const peerOf = (machine: Machine): Machine => (machine === node1 ? node2 : node1);
-  const holder = (): Promise<Machine> => until("one node has the address", () => room.holder());
+  const vip = (): string => `${room.subnet}100`;
+
+  function onAll<Result>(work: (machine: Machine) => Promise<Result>): Promise<Result[]> {
+    return Promise.all(room.machines.map(work));
+  }
+
+  async function write(machine: Machine, path: string, text: string, mode = 644): Promise<void> {
+    await machine.shell(`printf %s ${shellWord(text)} | install -m ${mode} /dev/stdin ${path}`);
+  }
+
+  function holder(): Promise<Machine> {
+    return room.eventually(async () => {
+      const has = await onAll((machine) => machine.hasAddress());
+      expect(has.filter(Boolean), "machines with the address").toHaveLength(1);
+      return room.machines[has.indexOf(true)]!;
+    });
+  }
+
+  async function untilPrints(machine: Machine, line: string, text: string | RegExp): Promise<void> {
+    await room.eventually(async () => expect(await machine.shell(line)).toMatch(text));
+  }
 
   async function isWorking(): Promise<void> {
-    for (const machine of room.machines) {
-      await until(`the cluster works, as seen by ${machine.name}`, async () => {
-        const { code, stdout } = await machine.run("paceline", "status", "--check");
-        return code === 0 && stdout.includes("2 of 2 nodes up");
-      });
-    }
+    for (const machine of room.machines)
+      await untilPrints(machine, "paceline status --check", "2 of 2 nodes up");
   }
 
   /** Waits until a client gets this machine's page from nginx at the virtual address. */
   async function servedBy({ name }: Machine): Promise<void> {
-    const curl = ["curl", "--silent", "--noproxy", "*", "--max-time", "1", `http://${VIP}/`];
+    const curl = ["curl", "--silent", "--noproxy", "*", "--max-time", "1", `http://${vip()}/`];
     const answer = async () => (await run("ip", ["netns", "exec", room.switch, ...curl])).stdout;
-    await expect.poll(answer, { timeout: 60_000 }).toBe(`${name}\n`);
+    await room.eventually(async () => expect(await answer()).toBe(`${name}\n`));
   }
 
   async function apply(text: string): Promise<void> {
     definition = text;
-    writeFileSync(join(node1.root, "root/cluster.yaml"), text);
+    await write(node1, "cluster.yaml", text.replaceAll("10.0.0.", room.subnet) + room.settings);
     await node1.type(lineOf(README, "paceline config apply"), YES);
     await isWorking();
   }
 
   async function install(machine: Machine, file: string, page = README): Promise<string> {
     await machine.shell("rm -f paceline_*.deb");
-    machine.receive(file);
+    await machine.receive(file);
     return await machine.type(lineOf(page, "apt install"), YES);
   }
 
@@ -98,14 +117,15 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
     await node1.type(lineOf(README, "paceline init --write"), [
       [/Name of the cluster/, "edge"],
       [/Node 1 as/, ""],
-      [/Node 2 as/, "node2=10.0.0.2"],
+      [/Node 2 as/, `node2=${room.subnet}2`],
       [/Node 3 as/, ""],
       [/What decides a split/, "ignore"],
-      [/Virtual IP \(/, `${VIP}/24`],
+      [/Virtual IP \(/, `${vip()}/24`],
     ]);
-    node2.receive(join(node1.root, "etc/paceline/edge.join"));
+    await write(node2, "edge.join", await node1.shell("cat /etc/paceline/edge.join"), 600);
     await node2.shell(lineOf(README, "paceline init --join"));
-    await room.onAll((machine) => machine.shell(lineOf(README, "systemctl enable")));
+    const settings = `printf %s ${shellWord(room.settings)} >>/etc/paceline/cluster.yaml`;
+    await onAll((machine) => machine.shell(`${settings}; ${lineOf(README, "systemctl enable")}`));
     expect(await node1.shell(lineOf(README, "paceline status"))).toContain("edge");
     await isWorking();
     await holder();
@@ -118,16 +138,15 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
         "find /etc /usr /var/lib /run -xdev -iname '*paceline*' ! -path '/run/systemd/*' ! -name paceline-mail";
       expect(await machine.shell(find)).toBe("");
       const processes = "grep -lsa '/usr/lib/[p]aceline\\|^[p]acelined' /proc/[0-9]*/cmdline";
-      await expect.poll(() => machine.succeeds(processes)).toBe(false);
+      await untilPrints(machine, `${processes} || true`, /^$/);
       expect(await machine.hasAddress()).toBe(false);
     }
   }
 
   test("the README's commands install and start a cluster", async () => {
-    for (const program of ["node", "ip", "ping", "arping", "ps", "dbus-daemon", "python3"]) {
-      expect(await node1.succeeds(`command -v ${program}`), program).toBe(false);
-    }
-    for (const output of await room.onAll((machine) => install(machine, deb))) {
+    const absent = room.isBare ? "node ip ping arping ps dbus-daemon python3" : "node";
+    expect(await node1.shell(`command -v ${absent} || true`)).toBe("");
+    for (const output of await onAll((machine) => install(machine, deb))) {
       expect(output).toContain("1. paceline init --write");
     }
     await formCluster();
@@ -135,7 +154,7 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
   });
 
   test("the README's definitions apply, and nginx answers at the address", async () => {
-    await room.onAll(async (machine) => {
+    await onAll(async (machine) => {
       await machine.type("apt install nginx", YES);
       await machine.shell("systemctl disable --now nginx; hostname >/var/www/html/index.html");
     });
@@ -151,9 +170,7 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
     await isWorking();
     const survivor = peerOf(lost);
     // The node that has returned may be the DC, which gets the survivor's entries in a later batch.
-    await expect
-      .poll(() => survivor.shell(lineOf(README, "paceline history")))
-      .toContain(`${lost.name} is lost`);
+    await untilPrints(survivor, lineOf(README, "paceline history"), `${lost.name} is lost`);
     expect(await survivor.shell(lineOf(README, "paceline explain"))).toContain(survivor.name);
   });
 
@@ -172,12 +189,11 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
   test("the status page puts a node in standby", async () => {
     const section = manualPage("monitoring").split("## Control from the page")[1] ?? "";
     await node1.shell(lineOf(section, "(umask 077"));
-    node2.receive(join(node1.root, "etc/paceline/page-token"));
-    await node2.shell("install -m 600 page-token /etc/paceline/");
+    const token = (await node1.shell("cat /etc/paceline/page-token")).trim();
+    await write(node2, "/etc/paceline/page-token", `${token}\n`, 600);
     await apply(`${definition}${/^monitoring:.*control.*\n/m.exec(manualPage("monitoring"))?.[0]}`);
     const { name } = await holder();
-    const page = await openPage(node1);
-    const token = (await node1.shell("cat /etc/paceline/page-token")).trim();
+    const page = await openPage(node1, PAGE_MS);
     await page.evaluate(`{
       for (const [id, start] of [["#control-of", "node ${name}"], ["#control-do", "put in standby"]]) {
         const select = document.querySelector(id);
@@ -187,16 +203,18 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
       document.querySelector("#control-token").value = "${token}";
       document.querySelector("#control button").click();
     }`);
-    await expect.poll(() => page.text("#ask-body")).toMatch(/move\s+vip/);
+    await room.eventually(async () => expect(await page.text("#ask-body")).toMatch(/move\s+vip/));
     await page.evaluate(`document.querySelector("#ask-do").click()`);
-    await expect.poll(() => page.text(`[aria-label=${name}] .head`)).toMatch(/standby/);
+    await room.eventually(async () =>
+      expect(await page.text(`[aria-label=${name}] .head`)).toMatch(/standby/),
+    );
     await servedBy(name === "node1" ? node2 : node1);
     await node1.shell(`paceline node online ${name} --wait`);
   });
 
   test("metrics name the holder of the address, and the alert rules are where the manual says", async () => {
     const curl = ["curl", "--fail", "--noproxy", "*", "http://localhost:9770/metrics"];
-    const { stdout } = await run("ip", ["netns", "exec", node1.namespace, ...curl]);
+    const { stdout } = await run("ip", ["netns", "exec", await node1.reachLoopback(9770), ...curl]);
     const labels = `(?=[^}]*resource="vip")(?=[^}]*node="${(await holder()).name}")`;
     expect(stdout).toMatch(new RegExp(`^paceline_resource_active\\{${labels}.*\\} 1$`, "m"));
     const [rules] = JSON.parse(fenced(manualPage("monitoring"), "json")[0] ?? "").rule_files;
@@ -206,24 +224,23 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
   test("a node that is cut off is fenced by IPMI, and an alert reports it", async () => {
     const text = fenced(manualPage("fence-devices"), "yaml")[0] ?? "";
     for (const [index, machine] of room.machines.entries()) {
-      const address = `10.9.0.${index + 1}`;
-      ip("-n", room.switch, "addr", "add", `${address}/32`, "dev", "br0");
-      ip("-n", machine.namespace, "route", "add", "10.9.0.0/24", "dev", "eth0");
+      const address = `${room.subnet}20${index + 1}`;
+      ip("-n", room.switch, "addr", "add", `${address}/32`, "dev", room.bridge);
       const directory = join(scratch.path, `bmc-${machine.name}`);
       const options = { directory, address, port: 623, namespace: room.switch };
       bmcs.set(machine, new IpmiSim({ ...options, onOff: machine.powerCut }));
       bmcs.get(machine)?.start();
     }
-    await room.onAll(async (machine) => {
+    await onAll(async (machine) => {
       await machine.type("apt install ipmitool", YES);
       await machine.shell(`umask 077; echo ${IPMI_PASSWORD} | tee /etc/paceline/bmc{1,2}.pass`);
       const script = 'echo "$CRM_alert_recipient $CRM_alert_task $CRM_alert_desc" >>/root/mails';
-      const file = join(machine.root, "usr/local/bin/paceline-mail");
-      writeFileSync(file, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+      await write(machine, "/usr/local/bin/paceline-mail", `#!/bin/sh\n${script}\n`, 755);
     });
     // ipmi_sim does not list its cipher suites, and ipmitool would wait 10 s for that in each call.
     const fencing = text
       .slice(text.indexOf("quorum:"))
+      .replaceAll("10.9.0.", "10.0.0.20")
       .replaceAll("admin", "fence, cipher-suite: 3");
     await apply(
       `${definition}${fencing}${/^alerts:\n.*\n/m.exec(manualSection("monitoring", "Alerts"))?.[0]}`,
@@ -232,19 +249,18 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
 
     const lost = await holder();
     const survivor = peerOf(lost);
-    ip("-n", room.switch, "link", "set", lost.name, "nomaster");
+    lost.setCable(false);
     await servedBy(survivor);
-    await expect.poll(() => bmcs.get(lost)?.orders).toEqual(["0", "1"]);
+    await room.eventually(() => expect(bmcs.get(lost)?.orders).toEqual(["0", "1"]));
     expect(bmcs.get(survivor)?.orders).toEqual([]);
-    ip("-n", room.switch, "link", "set", lost.name, "master", "br0");
+    lost.setCable(true);
     await lost.powerOn();
     await isWorking();
     expect(
       await survivor.shell(lineOf(manualPage("fence-devices"), "paceline fence history")),
     ).toContain(lost.name);
-    await expect
-      .poll(() => survivor.shell("cat mails"))
-      .toMatch(new RegExp(`^ops@example.org fault .*${lost.name}[^]*^ops@example.org stable`, "m"));
+    const mails = `^ops@example.org fault .*${lost.name}[^]*^ops@example.org stable`;
+    await untilPrints(survivor, "cat mails", new RegExp(mails, "m"));
   });
 
   test("help, man and completion work", async () => {
@@ -264,7 +280,7 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
 
   test("an imported keepalived configuration passes the check", async () => {
     for (const name of ["01-basic", "01-basic-node2"]) {
-      node1.receive(join(ROOT, `test/interop/keepalived-samples/${name}.conf`));
+      await node1.receive(join(ROOT, `test/interop/keepalived-samples/${name}.conf`));
     }
     const files = "node1=01-basic.conf node2=01-basic-node2.conf";
     const addresses = "--address node1=10.77.0.1 --address node2=10.77.0.2";
@@ -286,7 +302,7 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
 
   test("an upgrade from 0.4 leaves the service running", async () => {
     const earlier = builtPackage("deb", scratch.path, { checkout: RELEASE_0_4.directory });
-    await room.onAll((machine) => install(machine, earlier));
+    await onAll((machine) => install(machine, earlier));
     await formCluster();
     await apply(`${fenced(README, "yaml").at(-1)}monitoring: { listen: 127.0.0.1:9770 }\n`);
     const serving = await holder();
@@ -305,7 +321,7 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
     await isWorking();
     expect(await holder()).toBe(serving);
     expect(await nginx()).toBe(before);
-    await openPage(node2);
+    await openPage(node2, PAGE_MS);
   });
 
   test("removal moves the service to the other node", async () => {
@@ -314,4 +330,4 @@ describe.skipIf(lacks(...needs))("the installed .deb", { timeout: 180_000 }, () 
     await servedBy(peerOf(serving));
     await purge();
   });
-});
+}
