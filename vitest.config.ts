@@ -25,7 +25,7 @@ const MACHINES = {
 
 export default defineConfig({
   test: {
-    reporters: ["default", "./test/support/run-summary.ts"],
+    reporters: ["default", "./test/support/run-summary.ts", "./test/release/file-recorder.ts"],
     projects: suites.map((name, index) => ({
       plugins: builtTier === undefined ? [] : [builtModules()],
       test: {

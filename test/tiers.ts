@@ -44,7 +44,7 @@ export const SUITES = {
   ],
   /** Tests that use processes, sockets, root, or programs and data that a machine may lack. */
   process: [
-    "{agents,bench,cli,daemon,fuzz,io,package,tools}/**/*",
+    "{agents,bench,cli,daemon,fuzz,io,package,release,tools}/**/*",
     "core/posix-pattern",
     "drivers/data-owner",
     "interop/{cib-check,cib-forms}",

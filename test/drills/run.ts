@@ -37,7 +37,7 @@ In kinds named edits-*, a round is a random edit of the definition.
 --released   all nodes of safety-*, operator-*, edits-* and lasting-* run release 0.4
 --each N     so many rounds per cluster (5); a new cluster of the next kind follows
 --seed S     where the seeds begin (1): the same seed draws the same rounds
---kind NAME  only clusters of that kind, or of a family: safety, lasting, operator, edits, sites, or a database
+--kind NAME  only clusters of that kind, or of a family: splits, safety, lasting, operator, edits, sites, or a database
 --keep       keep the logs of clusters that passed, too
 --minutes N  begin no cluster after so long
 For realistic-*, with lists separated by commas:
@@ -101,13 +101,14 @@ async function main(): Promise<number> {
 }
 
 function selectedKinds(): DrillKind[] {
-  const familyOf = (kind: DrillKind): string | undefined =>
+  const familyOf = (kind: DrillKind): string =>
     kind.database ??
     (kind.sites && "sites") ??
     (kind.safety && "safety") ??
     (kind.lasting && "lasting") ??
     (kind.operator && "operator") ??
-    (kind.edits && "edits");
+    (kind.edits && "edits") ??
+    "splits";
   const kinds = [
     ...DRILL_KINDS.filter(
       (kind) => values.kind === undefined || [kind.name, familyOf(kind)].includes(values.kind),

@@ -38,6 +38,7 @@ export function unleash(cluster: SimulatedCluster, random: Random, plan: FaultPl
     const kind = pick(random, plan.kinds);
     const lasts = random.next() ** 2 * plan.lastsMaxMs;
     current++;
+    cluster.faults++;
     const finish = FAULTS[kind](cluster, random, lasts);
     cluster.queue.after(lasts, () => {
       current--;
@@ -50,6 +51,7 @@ export function unleash(cluster: SimulatedCluster, random: Random, plan: FaultPl
 
 /** A single fault, which lasts until all are healed. */
 export function strike(cluster: SimulatedCluster, random: Random, kind: FaultKind): void {
+  cluster.faults++;
   FAULTS[kind](cluster, random, 0);
 }
 

@@ -21,6 +21,7 @@ export function readArguments(args: readonly string[]) {
       seeds: { type: "string" },
       digests: { type: "string" },
       edits: { type: "string" },
+      faults: { type: "string" },
       links: { type: "string" },
       case: { type: "string" },
       nodes: { type: "string" },

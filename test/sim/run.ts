@@ -20,6 +20,7 @@ type AnyProfile = Profile | OperatorProfile;
 const ALL_PROFILES: readonly AnyProfile[] = [...PROFILES, ...OPERATOR_PROFILES];
 
 const USAGE = `usage: npm run simulate -- [--seeds N] [--from S] [--profile NAME] [--short] [--for SECONDS]
+       npm run simulate -- --faults N [--from S] [--profile NAME]
        npm run simulate -- --nodes N [--interval MS] [--seeds N]
        npm run simulate -- --edits N [--from S | --seed S] [--for SECONDS]
        npm run simulate -- --links all | --links I/N | --links N [--from S] | --case N [--lines N]
@@ -30,6 +31,7 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --seeds N   so many seeds of every profile (100)
 --for S     stops after so many seconds for each profile, whatever the number of seeds
 --short     faults for a shorter time, as the tests do; seeds mean something else then
+--faults N  one seed of every profile after another, until so many faults have been injected
 --nodes N   loses one node of N, and the DC of N: how long until it is missed, and until the others act
 --edits N   at least so many random edits of the definition, a third of them during a fault
 --links N   judges availability under broken links: all cases, the I-th of N parts, or a sample of N
@@ -97,6 +99,26 @@ function runMany(profiles: readonly AnyProfile[], campaign: Campaign): number {
     );
   }
   return failures;
+}
+
+function runUntilFaults(profiles: readonly AnyProfile[], from: number, wanted: number): number {
+  let [seed, faults, failed] = [from, 0, 0];
+  for (; faults < wanted && failed < FAILURES_MAX; seed++) {
+    const before = faults + failed;
+    for (const profile of profiles) {
+      try {
+        faults += simulate({ seed, profile, isShort: false }).cluster.faults;
+      } catch (error) {
+        failed++;
+        report(profile, seed, error, false);
+      }
+    }
+    if (faults + failed === before)
+      throw new Error("these profiles inject no faults that are counted");
+  }
+  print(`faults: ${faults}`);
+  print(`${seed - from} seeds from ${from} of ${profiles.length} profiles, ${failed} failed`);
+  return failed;
 }
 
 function report(profile: AnyProfile, seed: number, error: unknown, isShort: boolean): void {
@@ -189,6 +211,8 @@ function main(): number {
     };
     return Math.max(...profiles.map((profile) => runOne(profile, run)));
   }
+  if (values.faults !== undefined)
+    return Math.min(1, runUntilFaults(profiles, Number(values.from), Number(values.faults)));
   const campaign: Campaign = {
     from: Number(values.from),
     count: Number(values.seeds ?? 100),

@@ -77,6 +77,8 @@ export class SimulatedCluster {
   readonly #byName: ReadonlyMap<string, SimulatedHost>;
   /** Those who look at every step, which is what costs. */
   readonly #watchful: readonly Checker[];
+  /** The number of faults that the schedule has injected. */
+  faults = 0;
   #steps = 0;
   /** All faults have ended: what still goes on of one must stop. */
   isHealed = false;

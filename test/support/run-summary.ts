@@ -58,6 +58,6 @@ function skippedIn({ children, project }: TestModule): number {
   ).length;
 }
 
-function lacksOf(module: TestModule): readonly (typeof UNEXPLAINED)[] {
+export function lacksOf(module: TestModule): readonly (typeof UNEXPLAINED)[] {
   return module.meta().lacks ?? [UNEXPLAINED];
 }

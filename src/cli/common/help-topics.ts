@@ -40,7 +40,7 @@ export const TOPIC_GROUPS: Readonly<Record<string, readonly string[]>> = {
     "measurements",
     "release-notes",
   ],
-  "For developers": ["architecture", "testing", "releasing"],
+  "For developers": ["architecture", "testing", "releasing", "release-report"],
 };
 
 /** Maps the names of pages in earlier releases to the pages that now have their contents. */

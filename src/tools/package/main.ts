@@ -24,6 +24,7 @@ interface Options {
   readonly format?: string;
   readonly output: string;
   readonly quick?: true;
+  readonly tagged?: true;
 }
 
 interface Builder {
@@ -38,12 +39,12 @@ const BUILDERS: Readonly<Record<Format, Builder>> = {
   oci: { files: imageFiles, build: buildImage },
 };
 
-function buildPackages({ all, arch, format, output, quick }: Options): void {
+function buildPackages({ all, arch, format, output, quick, tagged }: Options): void {
   // An image for another architecture needs an emulator, so --all omits images.
   const formats = select(format ?? (all ? "deb,rpm,tar" : nativeFormat(osRelease())), FORMATS);
   const architectures = select(arch ?? (all ? undefined : process.arch), ARCHITECTURES);
   for (const each of formats) requireTool(each);
-  const release = currentRelease(quick === true);
+  const release = currentRelease(quick === true, tagged);
   const directory = resolve(output);
   // dpkg-deb, rpmbuild and mmdebstrap record this time instead of the present one.
   process.env["SOURCE_DATE_EPOCH"] = String(release.epoch);
@@ -98,6 +99,7 @@ const command = new Command("npm run package --")
   .option("--format <list>", `formats, separated by commas: ${FORMATS.join(", ")}`)
   .option("--arch <list>", `architectures, separated by commas: ${ARCHITECTURES.join(", ")}`)
   .option("--output <directory>", "where to write the packages", join(ROOT, "dist-package"))
+  .option("--tagged", "use the version of the release, although the commit has no tag yet")
   .option("--quick", "compress less, for tests");
 try {
   buildPackages(command.parse().opts<Options>());

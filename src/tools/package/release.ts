@@ -15,10 +15,10 @@ export interface Release {
 }
 
 /** An untagged commit gets the number of commits as a suffix, so that a later one is an upgrade. */
-export function currentRelease(isQuick: boolean): Release {
+export function currentRelease(isQuick: boolean, willBeTagged = false): Release {
   const commit = currentCommit();
   const count = git("rev-list", "--count", "HEAD");
-  const isTagged = git("describe", "--exact-match", "--tags") !== undefined;
+  const isTagged = willBeTagged || git("describe", "--exact-match", "--tags") !== undefined;
   const { DEBFULLNAME: name = "paceline", DEBEMAIL: email = "root@localhost" } = process.env;
   const epoch = Number(
     process.env["SOURCE_DATE_EPOCH"] ||
