@@ -45,12 +45,15 @@ export class Demands {
     return this.text.includes("on-fail: fence");
   }
 
-  /** With `on-fail: fence`, a resource that can never start has its nodes fenced in turn, and nothing settles. */
-  get asksForFencingLoop(): boolean {
+  /**
+   * A resource that can never start may also fail every stop. `on-fail: fence` then has its nodes fenced in turn, and
+   * `on-fail: restart` repeats the stop for ever, so nothing settles.
+   */
+  get asksForLoop(): boolean {
     const isMistyped = (name: string): boolean =>
       !this.volumeOf(name) || "device" in this.#draft.resources[name]!.params!;
     return (
-      this.fencesOnFailure &&
+      /on-fail: (fence|restart)\b/.test(this.text) &&
       (this.withoutAgent.length > 0 || primitivesOf(this.#draft).some(isMistyped))
     );
   }

@@ -119,7 +119,7 @@ export class EditingOperator {
       return { changes: [`rollback to version ${version}`], text, version };
     }
     const edit = this.#generator.draw(before);
-    const isUsable = this.#site.supports(edit.text) && !new Demands(edit.text).asksForFencingLoop;
+    const isUsable = this.#site.supports(edit.text) && !new Demands(edit.text).asksForLoop;
     return isUsable ? edit : this.#draw(before);
   }
 
