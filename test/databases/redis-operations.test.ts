@@ -283,26 +283,32 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
       },
     );
 
-    test("keeps its writes if it had restarted without a primary, and crashes before any monitor", async () => {
-      const cluster = await RedisLab.prepare();
-      const [primary, stray] = await cluster.begin();
-      await command(primary, "resource stop cache --wait");
-      for (const { name } of cluster.lab.nodes)
-        await command(primary, `resource ban cache ${name} --role Promoted`);
-      await command(primary, "resource start cache");
-      await cluster.until("it has started", async () => (await cli(stray, "PING")) === "PONG");
-      await primary.paceline("wait");
-      await command(primary, "resource maintenance cache");
-      await primary.paceline("wait");
-      expect(await cli(stray, "INFO replication")).toContain("repl_backlog_active:0");
-      expect(await cli(stray, "REPLICAOF NO ONE\nSET by-hand 1")).toBe("OK\nOK");
-      const pid = serverPid(stray);
-      await cli(stray, "SHUTDOWN NOSAVE");
-      await cluster.until("it has exited", async () => !identify(pid));
-      await command(primary, "resource manage cache");
-      await cluster.untilStatus(primary, `Redis on ${stray.name} was promoted or redirected`);
-      expect(await cli(stray, "GET by-hand")).toBe("1");
-    });
+    test.each([
+      ["yes", "NOSAVE"],
+      ["no", "SAVE"],
+    ])(
+      "keeps its writes if it had restarted without a primary, with appendonly %s and SHUTDOWN %s",
+      async (appendonly, save) => {
+        const cluster = await RedisLab.prepare(`appendonly ${appendonly}`);
+        const [primary, stray] = await cluster.begin();
+        await command(primary, "resource stop cache --wait");
+        for (const { name } of cluster.lab.nodes)
+          await command(primary, `resource ban cache ${name} --role Promoted`);
+        await command(primary, "resource start cache");
+        await cluster.until("it has started", async () => (await cli(stray, "PING")) === "PONG");
+        await primary.paceline("wait");
+        await command(primary, "resource maintenance cache");
+        await primary.paceline("wait");
+        expect(await cli(stray, "INFO replication")).toContain("repl_backlog_active:0");
+        expect(await cli(stray, "REPLICAOF NO ONE\nSET by-hand 1")).toBe("OK\nOK");
+        const pid = serverPid(stray);
+        await cli(stray, `SHUTDOWN ${save}`);
+        await cluster.until("it has exited", async () => !identify(pid));
+        await command(primary, "resource manage cache");
+        await cluster.untilStatus(primary, `Redis on ${stray.name} was promoted or redirected`);
+        expect(await cli(stray, "GET by-hand")).toBe("1");
+      },
+    );
 
     test("keeps the writes that its follower had confirmed before the agent stopped it", async () => {
       const cluster = await RedisLab.prepare();

@@ -9,6 +9,7 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
+import { BLANK } from "../../replication/database-record.ts";
 import type { RedisFileSteps } from "../../replication/redis/redis-steps.ts";
 import type { Driven } from "../common/agent-calls.ts";
 import { openSync, readdirSync, renameSync, rmSync, syncPath } from "../common/as-owner.ts";
@@ -91,14 +92,14 @@ export function fileSteps(server: RedisObserver): Driven<RedisFileSteps> {
           .filter((name) => name.startsWith(appendName()) && !name.endsWith(".manifest"))
           .map((name) => statSync(join(appendFolder(), name)));
         return Math.max(0, ...parts.map(({ size, mtimeMs }) => (size > 0 ? mtimeMs : 0)));
-      }) ?? 0,
+      }),
     historySavedUnseen: () =>
       attempt(() => {
         const seenAt = Math.max(changedAt(notePath(settings.resource)), changedAt(sightingPath()));
         if (changedAt(snapshotPath()) <= seenAt) return undefined;
         // The value follows its length, 40. The offset 0 belongs to the snapshot that begins a backlog.
         const fields = /\xfa.repl-id\(([0-9a-f]{12})[0-9a-f]{28}\xfa.repl-offset(?!\xc0\0)/s;
-        return fields.exec(readHead(snapshotPath(), SNAPSHOT_FIELDS_BYTES))?.[1];
+        return fields.exec(readHead(snapshotPath(), SNAPSHOT_FIELDS_BYTES))?.[1] ?? BLANK;
       }),
   };
 }

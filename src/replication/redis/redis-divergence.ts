@@ -4,9 +4,8 @@
  */
 import { BLANK, unlessBlank } from "../database-record.ts";
 import type { RedisInstance } from "./redis-instance.ts";
-import { readNote } from "./redis-note.ts";
 import { type HistoryId, isReplicationUser } from "./redis-record.ts";
-import { noteSighting, readSighting } from "./redis-sighting.ts";
+import { findUnseenEnd, noteSighting, type Sighting } from "./redis-sighting.ts";
 import { type Fork, isMarked, type RedisProcedure, type RedisServer, step } from "./redis-steps.ts";
 
 /** Written `STANDING HISTORY FORK-HISTORY FORK-OFFSET`. */
@@ -21,7 +20,12 @@ export interface Divergence {
  * agents/lib/bash/redis-note does the same for a stop.
  */
 export function* noteDivergence(db: RedisInstance): RedisProcedure<boolean> {
-  const found = db.isDetached ? yield* savedDivergence(db) : runningDivergence(db.server);
+  const ended = db.isDetached ? yield* findUnseenEnd(db) : undefined;
+  const isComparable = ended !== undefined && db.record.histories.includes(ended.recorded);
+  // The record is stale, or has forgotten the history of that time, and then perhaps that of the files too.
+  if (ended && !isComparable && ended.recorded !== BLANK && !(yield* db.confirm())) return false;
+  const saved = isComparable ? yield* savedDivergence(ended) : undefined;
+  const found = db.isDetached ? saved : runningDivergence(db.server);
   if (found !== undefined && !(yield* keepDivergence(db, found))) return false;
   yield* noteSighting(db);
   return true;
@@ -29,7 +33,8 @@ export function* noteDivergence(db: RedisInstance): RedisProcedure<boolean> {
 
 function* keepDivergence(db: RedisInstance, found: Divergence): RedisProcedure<boolean> {
   if (db.record.histories.includes(found.history)) return true;
-  if ((yield* isMarked("unrecorded")) || (yield* step("readDivergence")) !== "") return true;
+  const isOwnPromotion = (yield* isMarked("promoted")) && (yield* isMarked("unrecorded"));
+  if (isOwnPromotion || (yield* step("readDivergence")) !== "") return true;
   const fields = [found.standing, found.history, found.fork?.history, found.fork?.offset];
   return yield* step("writeDivergence", fields.map((each) => each ?? BLANK).join(" "));
 }
@@ -42,20 +47,26 @@ function runningDivergence(server: RedisServer): Divergence | undefined {
 }
 
 /** A server that ended before a monitor saw it, as in maintenance, may have left its own writes in its files. */
-function* savedDivergence(db: RedisInstance): RedisProcedure<Divergence | undefined> {
-  const note = yield* readNote(db);
-  const { run, recorded, own, frozenAt } = yield* readSighting(note);
-  // A note with an offset is from a stop or a promotion by the agent.
-  const isEndKnown = note.runs[0] === run && note.offset !== undefined;
-  // If the record has forgotten the history of that time, it may have forgotten that of the snapshot too.
-  if (run === db.server.run || isEndKnown || !db.record.histories.includes(recorded))
-    return undefined;
-  const history = yield* step("historySavedUnseen");
-  if (history !== undefined && history !== own)
-    return { standing: "promoted", history, fork: undefined };
-  if (frozenAt === undefined || (yield* step("appendFileChangedAt")) <= frozenAt) return undefined;
+function* savedDivergence({
+  run,
+  own,
+  expectation,
+}: Sighting): RedisProcedure<Divergence | undefined> {
+  if (expectation === "promoting") return undefined;
+  const promotion = (history: HistoryId): Divergence => ({
+    standing: "promoted",
+    history,
+    fork: undefined,
+  });
+  const saved = yield* step("historySavedUnseen");
+  if (saved !== undefined && saved !== BLANK && saved !== own) return promotion(saved);
+  const hasWrites =
+    typeof expectation === "number"
+      ? ((yield* step("appendFileChangedAt")) ?? 0) > expectation &&
+        (yield* step("hasUsedAppendFile"))
+      : expectation === "identified" && saved === BLANK;
   // Those writes have no history. The run ID stands in for one, because no server has it.
-  return { standing: "promoted", history: run, fork: undefined };
+  return hasWrites ? promotion(run) : undefined;
 }
 
 /** Undefined unless the copy must be kept. Without a record, the first election compares all copies anyway. */

@@ -9,7 +9,7 @@ import { findPosition, noteHistory, type OwnPosition } from "./redis-position.ts
 import { reviewServer } from "./redis-premises.ts";
 import { latestHistory, replicationUser } from "./redis-record.ts";
 import { afterChoice, livePrimary, type RedisPeer, type RedisVote } from "./redis-reports.ts";
-import { expectWrites } from "./redis-sighting.ts";
+import { writeSighting } from "./redis-sighting.ts";
 import { isMarked, type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
 
 export interface Candidacy extends ElectionResult {
@@ -68,7 +68,7 @@ function* follow(db: RedisInstance, { name, address }: RedisPeer): RedisProcedur
     // A daemon that has restarted can show an earlier record, whose primary this server has voted out.
     if (!(yield* db.confirm())) return;
     yield* step("forget", "unrecorded");
-    yield* expectWrites(db);
+    yield* writeSighting(db, "replicating");
     yield* step("attach", address, user);
   } else if (upstream.state === "copying") state = "copying";
   else if (upstream.state === "up" && upstream.silentSeconds <= SILENT_SECONDS) {

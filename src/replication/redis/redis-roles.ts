@@ -9,7 +9,7 @@ import { isRecordedPrimary } from "./redis-primary.ts";
 import { HISTORIES_MAX } from "./redis-record.ts";
 import { actAsReplica, type Candidacy, loadAsReplica, vote } from "./redis-replica.ts";
 import { isDiverged, reportOf } from "./redis-reports.ts";
-import { expectWrites } from "./redis-sighting.ts";
+import { writeSighting } from "./redis-sighting.ts";
 import { isMarked, type RedisProcedure, SILENT_SECONDS, step } from "./redis-steps.ts";
 
 const ELECTION_MS: Millis = 10_000;
@@ -49,7 +49,7 @@ function* becomePrimary(db: RedisInstance, position: OwnPosition): RedisProcedur
     return !db.server.files.isRewriting || !(yield* db.observe());
   });
   yield* notePosition(db, position);
-  yield* expectWrites(db);
+  yield* writeSighting(db, "promoting");
   if (!(yield* revokeOthers(db)) || !(yield* step("openPorts"))) return false;
   yield* step("forget", "writable", "excused", "unreplicated");
   yield* step("remember", "promoted");
@@ -64,6 +64,7 @@ function* becomePrimary(db: RedisInstance, position: OwnPosition): RedisProcedur
   const histories = [db.server.history, ...adopted, ...db.record.histories].slice(0, HISTORIES_MAX);
   if (!(yield* admitReplicas(db, histories))) return false;
   yield* noteHistory(db);
+  yield* writeSighting(db, "replicating");
   return true;
 }
 

@@ -187,9 +187,9 @@ export interface RedisFileSteps {
   /** Empty if there is none. */
   readSighting(): string;
   writeSighting(text: string): boolean;
-  /** The last change of a part of the append-only file that has contents; zero without one. */
-  appendFileChangedAt(): Millis;
-  /** The history of the snapshot, if it has one and is newer than the note and the sighting. */
+  /** The last change of a part of the append-only file that has contents; zero without one, and undefined if that cannot be read. */
+  appendFileChangedAt(): Millis | undefined;
+  /** The history of the snapshot, or `BLANK` if it has none. Undefined unless it is newer than the note and the sighting. */
   historySavedUnseen(): HistoryId | undefined;
 }
 

@@ -22,6 +22,19 @@ const BEFORE_PROMOTION: Record<string, (db: RedisModelCluster, node: RedisModelN
   "its files were not those of the copy yet": (_, node) => {
     node.disk.note = "";
   },
+  "the agent had failed to promote it": (db, node) => {
+    for (const other of db.nodes)
+      if (other !== db.primary && other !== node) cut(db, other, db.primary!);
+    db.runFor(500);
+    db.end(db.primary!, "crash", false);
+    db.runFor(8_000);
+    db.staleViews.set(node.name, db.view());
+    db.call(node, "promote");
+    db.runFor(15_000);
+    expect(db.reasons.at(-1)).toContain("could not be recorded");
+    db.staleViews.clear();
+    db.runFor(2_000);
+  },
   "it had restarted, and found no primary": (db, node) => {
     db.end(db.primary!, "crash", false);
     db.end(node, "stop");
@@ -278,6 +291,57 @@ describe.each([1, 2, 3, 4, 5])("Redis with seed %i", (seed) => {
       expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
     },
   );
+
+  test("keeps the writes of a promotion by hand on a server that the agent had failed to promote", () => {
+    const { db, replicas } = started(seed);
+    const [stray] = replicas;
+    BEFORE_PROMOTION["the agent had failed to promote it"]!(db, stray);
+    stray.server!.promote();
+    stray.server!.write(1);
+    db.runFor(20_000);
+    expect(stray.attributes["paceline-choice-db"]).toMatch(/^loss /);
+    expect(stray.disk.divergence).toMatch(/^promoted /);
+  });
+
+  test("needs no operator after a power loss in a promotion that had saved a snapshot", () => {
+    const { db, primary } = started(seed);
+    for (const node of db.nodes) db.end(node, "crash");
+    db.runFor(8_000);
+    db.staleViews.set(primary.name, db.view());
+    const { record } = primary.steps;
+    primary.steps.record = (request) => {
+      if (request.swap && primary.server?.isPrimary && primary.disk.saved === undefined) {
+        primary.server.write(1);
+        primary.save();
+        primary.resumesAt = db.now + 500;
+      }
+      return record(request);
+    };
+    db.call(primary, "promote");
+    while (primary.disk.saved === undefined && db.now < 600_000) db.runFor(100);
+    primary.steps.record = record;
+    db.end(primary, "crash");
+    expect(recovers(db)).toBe(true);
+  });
+
+  test("ignores the sightings from before a return to release 0.4", () => {
+    const { db } = started(seed);
+    const stopAll = () => {
+      for (const node of db.nodes) db.end(node, "stop");
+    };
+    stopAll();
+    db.runFor(8_000);
+    const steps = db.nodes.map((node) => ({ ...node.steps }));
+    for (const node of db.nodes)
+      Object.assign(node.steps, { readSighting: () => "", writeSighting: () => true });
+    stopAll();
+    expect(recovers(db)).toBe(true);
+    db.call(db.primary!, "demote");
+    db.runFor(6_000);
+    stopAll();
+    for (const [index, node] of db.nodes.entries()) Object.assign(node.steps, steps[index]);
+    expect(recovers(db)).toBe(true);
+  });
 
   test.each([
     ["loses its files", "runs"],

@@ -1,3 +1,4 @@
+import { BLANK } from "../../../src/replication/database-record.ts";
 import type { RedisSteps } from "../../../src/replication/redis/redis-steps.ts";
 import type { RedisModelCluster } from "./redis-model-cluster.ts";
 import { type Data, RedisModel, without } from "./redis-model-server.ts";
@@ -53,8 +54,7 @@ export class RedisModelNode {
   }
 
   save(): void {
-    this.disk.saved =
-      this.server?.offset && this.server.hasBacklog ? this.server.history : undefined;
+    this.disk.saved = this.server?.offset && this.server.hasBacklog ? this.server.history : BLANK;
   }
 
   /** As `stop` in agents/redis. */
