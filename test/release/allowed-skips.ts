@@ -10,6 +10,5 @@ export const ALLOWED_SKIPS: Readonly<Record<string, string>> = {
     "The host's kernel may lack that module. `machines/ipvs-suite` runs the same file in a guest.",
   "CAP_SYS_RESOURCE, which containers often lack":
     "Without that capability, no process can lower its OOM score.",
-  "the freezer of cgroup v1": "A host mounts the freezer for only one version of cgroups.",
-  "the freezer of cgroup v2": "A host mounts the freezer for only one version of cgroups.",
+  "the freezer of cgroup v1": "Current systems mount only cgroup v2, whose freezer is tested.",
 };

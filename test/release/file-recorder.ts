@@ -1,6 +1,7 @@
-import type { Reporter, TestModule } from "vitest/node";
+import type { Reporter, TestModule, Vitest } from "vitest/node";
 import { lacksOf } from "../support/run-summary.ts";
 import { appendResult, type ResultContext, type StepResult } from "./step-results.ts";
+import { isCheckedOut } from "./tested-commit.ts";
 
 /** Holds a `Recording` as JSON. */
 export const RECORDING = "PACELINE_RECORDING";
@@ -12,6 +13,8 @@ export interface Recording extends ResultContext {
 /** During a release, writes the result of each test file as soon as it has ended. */
 export default class FileRecorder implements Reporter {
   readonly #recording: Recording | undefined;
+  readonly #counted = new Set<unknown>();
+  #vitest: Vitest | undefined;
 
   constructor() {
     const text = process.env[RECORDING];
@@ -20,21 +23,34 @@ export default class FileRecorder implements Reporter {
     delete process.env[RECORDING];
   }
 
-  onTestModuleEnd(module: TestModule): void {
-    this.#record(module, module.ok());
+  onInit(vitest: Vitest): void {
+    this.#vitest = vitest;
   }
 
-  /** An error outside any test fails its file, or all files if vitest does not know which it was. */
-  onTestRunEnd(modules: readonly TestModule[], errors: readonly object[]): void {
-    const paths = errors.map((error) => (error as { VITEST_TEST_PATH?: string }).VITEST_TEST_PATH);
-    for (const module of modules) {
-      if (paths.some((path) => path === undefined || path === module.moduleId))
+  /** An error outside any test fails its file, or the next file to end if vitest does not know which it was. */
+  onTestModuleEnd(module: TestModule): void {
+    const errors = this.#takeErrors(module, this.#vitest?.state.getUnhandledErrors() ?? []);
+    this.#record(module, module.ok() && errors === 0);
+  }
+
+  onTestRunEnd(modules: readonly TestModule[], errors: readonly unknown[]): void {
+    for (const module of modules.toReversed()) {
+      if (this.#takeErrors(module, this.#vitest?.state.getUnhandledErrors() ?? errors) > 0)
         this.#record(module, false);
     }
   }
 
+  #takeErrors({ moduleId }: TestModule, errors: readonly unknown[]): number {
+    const own = errors.filter((error) => {
+      const { VITEST_TEST_PATH: path = moduleId } = error as { VITEST_TEST_PATH?: string };
+      return path === moduleId && !this.#counted.has(error);
+    });
+    for (const error of own) this.#counted.add(error);
+    return own.length;
+  }
+
   #record(module: TestModule, hasPassed: boolean): void {
-    if (this.#recording === undefined) return;
+    if (this.#recording === undefined || !isCheckedOut(this.#recording.commit)) return;
     const { path, ...context } = this.#recording;
     const file = module.relativeModuleId;
     const count = (state: "passed" | "skipped"): number =>

@@ -49,7 +49,7 @@ export function releaseParts(firstSeed: number): Part[] {
     filesOf(SUITES[name]).filter((file) => !compatibility.includes(file));
   const drill = (name: string, options: string, root = ""): CommandStep => ({
     name,
-    line: `${root}node dist-test/drills/run.js --kind ${name} ${options} --seed ${firstSeed} --minutes 600`,
+    line: `${root}node dist-test/drills/run.js --kind ${name} ${options} --seed ${firstSeed} --minutes Infinity`,
     seed: firstSeed,
     counts: ROUNDS,
   });

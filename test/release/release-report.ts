@@ -9,8 +9,6 @@ export interface PartState {
   readonly steps: readonly StepState[];
 }
 
-export const REPORT_PAGE = "src/manual/release-report.md";
-
 export function isComplete(parts: readonly PartState[]): boolean {
   return parts.every(({ steps }) => steps.every(({ state }) => state === "passed"));
 }

@@ -41,6 +41,8 @@ test("an accepted commit counts only if its latest result is a pass", () => {
     result: { commit: EARLIER },
   });
   expect(state([passed!, failed!], [EARLIER]).state).toBe("pending");
+  const amended = { ...failed!, commit: "c".repeat(40) };
+  expect(state([passed!, amended], [EARLIER]).state).toBe("pending");
 });
 
 test("a skipped test fails its step unless the list gives a reason", () => {

@@ -22,8 +22,10 @@ export function stateOf(part: string, step: string, evidence: Evidence): StepSta
   const current = all.filter(({ commit }) => commit === evidence.commit);
   const failure = current.find((each) => !isGood(each));
   if (failure !== undefined) return { step, state: "failed", result: failure };
-  const result = current.at(-1) ?? all.findLast(({ commit }) => evidence.accepts(commit));
-  return result && isGood(result) ? { step, state: "passed", result } : { step, state: "pending" };
+  // A failure voids the earlier passes, even if its commit has been rewritten since.
+  const since = all.slice(all.findLastIndex((each) => !isGood(each)) + 1);
+  const result = current.at(-1) ?? since.findLast(({ commit }) => evidence.accepts(commit));
+  return result ? { step, state: "passed", result } : { step, state: "pending" };
 }
 
 function isGood({ hasPassed, skips }: StepResult): boolean {

@@ -8,16 +8,11 @@ import { spanText } from "../../src/core/span-text.ts";
 import { VERSION } from "../../src/core/version.ts";
 import { git, ROOT } from "../../src/tools/build/checkout.ts";
 import { type Part, releaseParts, stepsOf } from "./release-parts.ts";
-import {
-  isComplete,
-  type PartState,
-  progressOf,
-  REPORT_PAGE,
-  reportPage,
-} from "./release-report.ts";
+import { isComplete, type PartState, progressOf, reportPage } from "./release-report.ts";
 import { type StepState, stateOf, unexcusedNeeds } from "./release-state.ts";
 import { readResults } from "./step-results.ts";
 import { resultsFile, runSteps } from "./step-runner.ts";
+import { isCheckedOut, REPORT_PAGE, testedCommit } from "./tested-commit.ts";
 
 const USAGE = `usage: npm run release -- [--keep-earlier] [--results DIRECTORY] [--status | --report] [NAME...]
 
@@ -43,16 +38,10 @@ const { values, positionals } = parseArgs({
   },
 });
 
-const WITHOUT_REPORT = ["--", ".", `:!${REPORT_PAGE}`];
 const directory = resolve(values.results);
-/** The commit of the report does not void the results in it. */
-const commit = testedCommit();
+const commit = testedCommit() ?? fail("this is not a git checkout");
 const ancestors = new Set(values["keep-earlier"] ? git("rev-list", "HEAD")?.split("\n") : []);
 const parts = releaseParts(FIRST_FRESH_SEED + Number.parseInt(commit.slice(0, 7), 16));
-
-function testedCommit(): string {
-  return git("log", "-1", "--format=%H", ...WITHOUT_REPORT) ?? fail("this is not a git checkout");
-}
 
 function fail(message: string): never {
   console.error(`error: ${message}`);
@@ -60,7 +49,7 @@ function fail(message: string): never {
 }
 
 function requireUnchanged(): void {
-  if (git("status", "--porcelain", ...WITHOUT_REPORT) !== "" || testedCommit() !== commit)
+  if (!isCheckedOut(commit))
     fail("the checkout has changed; commit the changes, and run this command again");
 }
 

@@ -1,11 +1,13 @@
 /* Runs the steps of a part, and records their results. */
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { VERSION } from "../../src/core/version.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { spawnBound } from "../../src/tools/lab/at-end.ts";
 import { RECORDING, type Recording } from "./file-recorder.ts";
 import type { CommandPart, CommandStep, Part, TestPart } from "./release-parts.ts";
 import { appendResult, readResults } from "./step-results.ts";
+import { isCheckedOut } from "./tested-commit.ts";
 
 export interface RunContext {
   /** Holds the results and the logs. */
@@ -16,8 +18,14 @@ export interface RunContext {
   readonly programs: Readonly<Record<string, string>>;
 }
 
+/** How vitest, the drills and the simulator report a failure before they continue. */
+const FAILURE = /^ *(×|FAIL) |(^|: +|^ +)FAILED /m;
+
+/** With these, a test would use another package, or fewer seeds. */
+const TEST_VARIABLES = /^PACELINE_(?!ROOTS$|SLOW$)|_SEEDS?$/;
+
 export function resultsFile(directory: string): string {
-  return join(directory, "results.jsonl");
+  return join(directory, `results-${VERSION}.jsonl`);
 }
 
 export function logFile(directory: string, commit: string, part: string): string {
@@ -58,12 +66,14 @@ async function runCommand(part: CommandPart, step: CommandStep, context: RunCont
   const log = logFile(directory, commit, `${part.name}-${step.name.replace(/\W/g, "")}`);
   // The command may run test files, whose skips count.
   const files = `${log}.files`;
-  for (const path of [log, files]) rmSync(path, { force: true });
+  // An interruption does not erase a failure that the command had already reported.
+  const hasFailed = existsSync(log) && FAILURE.test(readFileSync(log, "utf8"));
+  if (!hasFailed) for (const path of [log, files]) rmSync(path, { force: true });
   const shared = { part: part.name, commit, host };
   const env = { ...(!part.isPlain && programs), ...recordingOf({ path: files, ...shared }) };
   const startedAt = performance.now();
-  const code = await execute(step.line, env, log);
-  if (code === undefined) return;
+  const code = hasFailed ? 1 : await execute(step.line, env, log);
+  if (code === undefined || !isCheckedOut(commit)) return;
   const output = readFileSync(log, "utf8");
   const counts = Object.entries(step.counts).map(([unit, pattern]) => {
     const numbers = [...output.matchAll(pattern)].map(([, digits]) => Number(digits));
@@ -94,7 +104,8 @@ async function execute(
 ): Promise<number | undefined> {
   mkdirSync(dirname(log), { recursive: true });
   const file = openSync(log, "a");
-  const env = { ...process.env, NO_COLOR: "1", ...variables };
+  const inherited = Object.entries(process.env).filter(([name]) => !TEST_VARIABLES.test(name));
+  const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", ...variables };
   const child = spawnBound("sh", ["-c", `exec env ${line}`], {
     cwd: ROOT,
     env,
