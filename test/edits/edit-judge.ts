@@ -28,12 +28,15 @@ const describe = ({ resource, node }: MachineEvent): string => `${resource} on $
 export class EditJudge {
   /** The starts and promotions that are still in effect. */
   #writers: MachineEvent[] = [];
+  /** The resources that were blocked when the round began. */
+  #blocked: readonly string[] = [];
 
   /** Returns the violations. Each begins with the name of its rule. */
   judge(round: EditRound): string[] {
     const found = round.events.flatMap((event) => this.#follow(event, round));
     found.push(...disorderlyStops(round), ...this.#leftRunning(round));
     if (!round.hasFault) found.push(...fencings(round), ...this.#departuresFromPlan(round));
+    this.#blocked = round.blocked;
     return [...new Set(found)];
   }
 
@@ -70,7 +73,10 @@ export class EditJudge {
     });
   }
 
-  /** A plan assumes that its actions succeed, so it does not bind resources that are tied to a failed one. */
+  /**
+   * A plan assumes that its actions succeed and that blocks last. So it does not bind resources that are tied to a failed
+   * one, or to a blocked one, which makes up for earlier edits when a probe ends its block.
+   */
   #departuresFromPlan(round: EditRound): string[] {
     const { definitions, final, shown, events } = round;
     if (events.some(({ kind }) => kind === "off")) return [];
@@ -78,7 +84,9 @@ export class EditJudge {
       .filter(({ kind }) => kind === "fail" || kind === "busy")
       .map(({ resource }) => resource);
     const excused = new Set(
-      definitions.flatMap((each) => [...each.tiedTo([...failed, ...each.withoutAgent])]),
+      definitions.flatMap((each) => [
+        ...each.tiedTo([...failed, ...this.#blocked, ...each.withoutAgent]),
+      ]),
     );
     const stops = events
       .filter(
