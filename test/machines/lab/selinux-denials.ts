@@ -6,9 +6,10 @@ import { eventually } from "./machine-lab.ts";
 const OURS =
   /(initrc|unconfined|systemd_notify|ifconfig|netutils|ping|iptables|postgresql)(_\w+)?_t:|paceline/;
 
-/** Debian's policy also denies some accesses of Debian's own services, which do not count. */
+/** Debian's policy also denies some accesses of its own services and of semodule, which do not count. */
 function denials(guest: Guest): string[] {
-  return (guest.console.match(/avc: +denied.*/g) ?? []).filter((line) => OURS.test(line));
+  const all = guest.console.match(/avc: +denied.*/g) ?? [];
+  return all.filter((line) => OURS.test(line) && !line.includes('comm="semodule"'));
 }
 
 /** Defines the last tests of a file. */
