@@ -67,6 +67,27 @@ describe("a resource that is kept stopped", () => {
     expect(places()).toEqual(["node1"]);
   });
 
+  test("starts again while a stop by hand is under way", async () => {
+    const { run, places, cluster } = await running(2, STOPPED);
+    await run("resource start web --wait");
+    Object.assign(cluster.host("node1").world, { latencyMin: 3_000, latencyMean: 3_100 });
+    await run("resource stop web");
+    cluster.runFor(500);
+    expect(places()).toEqual(["node1"]);
+    expect((await run("resource start web --wait")).exit).toBe(0);
+    expect(places()).toEqual(["node1"]);
+  });
+
+  test("stays stopped if the stop of its group is taken back while it is under way", async () => {
+    const resources = `${WEB}${STOPPED.resources.replace("web", "job")}  both: { group: [web, job] }\n`;
+    const { run, overrides, cluster } = await running(2, { resources });
+    Object.assign(cluster.host("node1").world, { latencyMin: 3_000, latencyMean: 3_100 });
+    await run("resource stop both");
+    cluster.runFor(500);
+    await run("resource start both");
+    expect(overrides()).toEqual([]);
+  });
+
   test("does not prevent a drain if it is pinned and was started by hand", async () => {
     const { run } = await running(2, STOPPED);
     await run("resource start web --wait");

@@ -216,17 +216,16 @@ async function needsStart(
   remove: readonly Override[],
   override: Omit<Override, "at">,
 ): Promise<boolean> {
-  const ids = rowsOf(report, override.target).map(({ id }) => id);
-  const starts = async (change: WantedChange): Promise<boolean> =>
-    (await planChange(client, report, change)).changes.some(
-      ({ action, resource = "", blocked }) =>
-        action !== "stop" && !blocked && ids.includes(resource),
-    );
-  return (
-    report.transition.state === "idle" &&
-    !(await starts({ remove })) &&
-    (await starts({ remove, override }))
-  );
+  const runsAfter = async (change: WantedChange): Promise<boolean> => {
+    const { changes } = await planChange(client, report, change);
+    return rowsOf(report, override.target).some(({ id, nodes }) => {
+      const planned = changes.filter(({ resource, blocked }) => resource === id && !blocked);
+      return planned.length > 0
+        ? planned.some(({ action }) => action !== "stop")
+        : nodes.length > 0;
+    });
+  };
+  return !(await runsAfter({ remove })) && (await runsAfter({ remove, override }));
 }
 
 export async function unmanage(
