@@ -60,6 +60,16 @@ test("an edit prints only the warnings that it causes", async () => {
   expect((await run("cluster verify")).err).toContain("lose each other");
 });
 
+test("an edit warns of each further resource that a split would run twice", async () => {
+  serve(7, TEXT.replace("policy: stop", "policy: ignore"));
+  for (const id of ["a", "b", "c", "d", "e"]) {
+    const { err } = await run(`resource create ${id} service command=/bin/${id}`);
+    expect(err, id).toContain("a split makes each side");
+    serve(7, (applied().at(-1) as { text: string }).text);
+  }
+  expect((await run("resource create ip vip ip=10.0.0.100/24")).err).not.toContain("a split");
+});
+
 describe("a batch", () => {
   test("is private, reaches the cluster only when pushed, and can be pushed again", async () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);

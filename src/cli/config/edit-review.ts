@@ -74,10 +74,8 @@ export async function withoutKnownWarnings(
 ): Promise<CheckedSource> {
   if (source.diagnostics.length === 0) return source;
   const inForce = await withLocalWarnings(context, storedSource(textInForce, source.file));
-  // A warning about splits lists the resources, so its text changes with each new one.
-  const keyOf = (each: Diagnostic) => (/^SPLIT_/.test(each.code) ? each.code : identityOf(each));
-  const known = new Set(inForce.diagnostics.map(keyOf));
-  const isNew = (each: Diagnostic) => each.severity === "error" || !known.has(keyOf(each));
+  const known = new Set(inForce.diagnostics.map(identityOf));
+  const isNew = (each: Diagnostic) => each.severity === "error" || !known.has(identityOf(each));
   return { ...source, diagnostics: source.diagnostics.filter(isNew) };
 }
 

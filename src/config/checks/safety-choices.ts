@@ -349,7 +349,9 @@ function isUnfenceable(fencing: FencingSettings, node: NodeSource): boolean {
 
 function nameSome(primitives: readonly PrimitiveDefinition[]): string {
   const names = primitives.slice(0, 3).map((each) => each.id);
-  return primitives.length > 3 ? `${names.join(", ")} and others` : names.join(", ");
+  // With the count, an edit that adds a resource causes a new warning.
+  const more = primitives.length - names.length;
+  return more > 0 ? `${names.join(", ")} and ${more} more` : names.join(", ");
 }
 
 function isHarmlessTwice(
