@@ -42,6 +42,14 @@ constraints:
   location: [ { resource: x, rule: "master-@-server lt 1 or site eq old", score: -5 } ]
   order: [ { first: @-ip, then: x }, { first: "@:promote", then: "x:start" } ]
 `,
+  "the database of a pool's gate": `templates:
+  gates: { agent: pgbouncer-gate, params: { database: @ } }
+resources:
+  @: { postgresql: { address: 10.0.0.100/24 } }
+  gate: { agent: pgbouncer-gate, params: { database: @, user: old } }
+  gate-2: { template: gates, params: [{ values: { database: "@" } }] }
+  x: { agent: "ocf:heartbeat:other", params: { database: old } }
+`,
   "a service": `services:
   @: { listen: "10.0.0.100:80", servers: { old: "10.0.0.7:80" } }
 constraints:

@@ -1,6 +1,7 @@
 import type { Definition } from "../../model/definition/definition.ts";
 import { primitivesIn } from "../../model/definition/policy-definition.ts";
 import { newNames, type Rename } from "../../model/definition/rename.ts";
+import { resolvedResources } from "../../model/definition/resolved-resources.ts";
 import { serviceAttribute } from "../../model/definition/service-definition.ts";
 import { patchDefinition } from "../edit/patch-definition.ts";
 import type { Plain, PlainMap } from "../write/flow-text.ts";
@@ -15,6 +16,8 @@ const RESOURCE_PATHS = [
   /^\/tags\/[^/:]+$/,
   /^\/drills\/[^/]+\/target$/,
 ];
+/** Captures the resource or template. Only for a `pgbouncer-gate` is this parameter a reference. */
+const DATABASE_PATH = /^\/(?:resources|templates)\/([^/]+)\/params(?:\/values)?\/database$/;
 const ATTRIBUTE_PATHS = [
   /^\/constraints\/.*\/(rules?|score-attribute|node-attribute)$/,
   /^\/nodes\/[^/]+\/attributes(\/values)?\/:$/,
@@ -91,7 +94,11 @@ function rewriter(
       attributes.set(form.replace("*", id), form.replace("*", to));
   }
   for (const { attribute } of checks) attributes.delete(attribute);
+  const gates = [...resolvedResources(policy).values(), ...policy.templates]
+    .filter(({ agent }) => agent?.provider === "paceline" && agent.type === "pgbouncer-gate")
+    .map(({ id }) => id);
   return (path, text) => {
+    if (gates.includes(DATABASE_PATH.exec(path)?.[1] ?? "")) return resources.get(text) ?? text;
     if (path === "/services/:") return services.get(text) ?? text;
     if (RESOURCE_PATHS.some((each) => each.test(path)))
       return text.replace(/[\w.-]+/, (id) => resources.get(id) ?? id);
