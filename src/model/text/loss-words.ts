@@ -8,7 +8,10 @@ const GAPS_SHOWN = 3;
 
 /** One line that says whether these losses would be survived, and if not, what would stop and why. */
 export function nodeLossWords(losses: readonly NodeLoss[]): string {
-  return [...lossSentences(losses), ...delaySentences(losses)].join("; ");
+  return [
+    ...lossSentences(losses, (effects) => [effects.join(" and ")]),
+    ...delaySentences(losses),
+  ].join("; ");
 }
 
 /** The loss of a site repeats the delay of its node. */
@@ -27,13 +30,17 @@ function delaySentences(losses: readonly NodeLoss[]): string[] {
 
 /** The same, with a list if there are several gaps. */
 export function nodeLossList(losses: readonly NodeLoss[]): string {
-  const sentences = lossSentences(losses);
+  const sentences = lossSentences(losses, (effects) => effects);
   return sentences.length === 1
     ? sentences[0]!
     : withList("some resources could not fail over", sentences);
 }
 
-function lossSentences(losses: readonly NodeLoss[]): string[] {
+/** `divide` turns the effects of losing the same nodes into the objects of one or more sentences. */
+function lossSentences(
+  losses: readonly NodeLoss[],
+  divide: (effects: string[]) => string[],
+): string[] {
   const nodesByGap = new Map<string, string[]>();
   for (const loss of losses) {
     for (const { resources, reason } of loss.gaps) {
@@ -42,11 +49,16 @@ function lossSentences(losses: readonly NodeLoss[]): string[] {
     }
   }
   if (nodesByGap.size === 0) return [survivalWords(losses)];
-  const gaps = [...nodesByGap].map(
-    ([effect, nodes]) => `the loss of ${nodes.join(" or ")} would stop ${effect}`,
+  const effectsByLoss = new Map<string, string[]>();
+  for (const [effect, nodes] of [...nodesByGap].slice(0, GAPS_SHOWN)) {
+    const lost = nodes.join(" or ");
+    effectsByLoss.set(lost, [...(effectsByLoss.get(lost) ?? []), effect]);
+  }
+  const sentences = [...effectsByLoss].flatMap(([lost, effects]) =>
+    divide(effects).map((effect) => `the loss of ${lost} would stop ${effect}`),
   );
-  const more = gaps.length - GAPS_SHOWN;
-  return [...gaps.slice(0, GAPS_SHOWN), ...(more > 0 ? [`and ${more} more`] : [])];
+  const more = nodesByGap.size - GAPS_SHOWN;
+  return [...sentences, ...(more > 0 ? [`and ${more} more`] : [])];
 }
 
 function survivalWords(losses: readonly NodeLoss[]): string {
