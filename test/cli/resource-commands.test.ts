@@ -150,7 +150,11 @@ describe("resource", () => {
   });
 
   test("restart that can neither stop nor take its stop back says how to", async () => {
-    daemon.answers["override-remove"] = { ok: false, code: "NO_DC", message: "no DC" };
+    // The DC is lost after the stop has been set.
+    Object.defineProperty(daemon.answers, "override-remove", {
+      get: () =>
+        daemon.changes.length > 0 ? { ok: false, code: "NO_DC", message: "no DC" } : undefined,
+    });
     const { exit, err } = await run("resource restart db --wait 30s");
     expect(exit).toBe(1);
     expect(err).toContain("db still runs on node1");

@@ -14,9 +14,6 @@ describe("--dry-run", () => {
     ["node online node3", "node3 is no longer in standby"],
     ["node maintenance node1", "node1 is in maintenance"],
     ["node fence node1", "node1 → node2"],
-    ["node recover", "will be lost"],
-    ["node choose-state node1", "are lost"],
-    ["node acknowledge node1", "set aside"],
     ["resource migrate web", "node1 → node2"],
     ["resource ban web", "node1 → node2"],
     ["resource clear job", "node2 → node1"],
@@ -28,7 +25,6 @@ describe("--dry-run", () => {
     ["resource fail web", "counts as failed"],
     ["resource trace web on", "web"],
     ["fence off node1", "node1 → node2"],
-    ["fence confirm node1", "counts as off"],
     ["drill web", "node1 → node2"],
   ])("%s shows its plan and changes nothing", async (command, shown) => {
     shared ??= prepared();
@@ -41,6 +37,30 @@ describe("--dry-run", () => {
       dryRun: true,
     });
     expect(await state()).toEqual(before);
+  });
+
+  test("is refused like the command, if the status shows why", async () => {
+    const { run, cluster } = await running(3, {
+      fencing: "",
+      properties: "fencing-enabled: false, no-quorum-policy: freeze",
+      location: AT_HOME.replace("node1", "node3"),
+    });
+    const refusedAlike = async (command: string, code: string) => {
+      const [dry, real] = [await run(`${command} --dry-run`), await run(command)];
+      for (const { err } of [dry, real]) expect.soft(err, command).toContain(`[${code}]`);
+      expect.soft(dry.exit, command).toBe(real.exit);
+    };
+    await refusedAlike("node recover --yes", "NOT_WAITING");
+    await refusedAlike("node choose-state node1 --yes", "NOT_WAITING");
+    await refusedAlike("node acknowledge node1", "NOT_WAITING");
+    await refusedAlike("node fence node1 --yes", "NO_FENCING");
+    await refusedAlike("fence on node1", "NO_FENCING");
+    await refusedAlike("fence confirm node1 --yes", "NODE_ALIVE");
+    for (const node of ["node1", "node2"]) cluster.host(node).powerOff();
+    cluster.runFor(20_000);
+    expect((await run("fence confirm node1 --dry-run")).out).toContain("counts as off");
+    for (const command of ["resource restart web", "resource fail web", "node acknowledge node1"])
+      await refusedAlike(command, "NOT_QUORATE");
   });
 
   let shared: ReturnType<typeof prepared> | undefined;

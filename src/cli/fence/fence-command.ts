@@ -1,6 +1,7 @@
 import { spanText } from "../../core/span-text.ts";
 import { agoText, clockText } from "../../core/time-text.ts";
 import { mustStayOff } from "../../health/node-problems.ts";
+import { isMember } from "../../health/redundancy.ts";
 import type { FencingRecord } from "../../model/cluster/cib.ts";
 import type { FenceReport } from "../../model/reports/control.ts";
 import type {
@@ -189,6 +190,7 @@ export async function fenceNode(
     else context.out(`${name} is off already\n`);
     return EXIT.ok;
   }
+  if (options.dryRun) refuseLikeDaemon(report, action, name);
   if (action === "confirm")
     for (const risk of confirmRisks(report, name)) context.err(`warning: ${plain(risk)}\n`);
   if (options.dryRun) {
@@ -206,6 +208,21 @@ export async function fenceNode(
     return EXIT.failed;
   }
   return await ask(context, action, name, staysOff);
+}
+
+/** The refusals that a dry run can see in the status. The command itself leaves them to the daemon, which knows better. */
+function refuseLikeDaemon({ nodes, fencing }: StatusReport, action: Switching, node: string): void {
+  if (action === "confirm") {
+    if (!nodes.some((each) => each.name === node && isMember(each))) return;
+    const message = `${node} is a member of the cluster right now, so it is running`;
+    throw new CliError("NODE_ALIVE", message, `to cut its power: paceline fence off ${node}`);
+  }
+  if (fencing.devices.length > 0 || (fencing.watchdog !== undefined && action === "reboot")) return;
+  throw new CliError(
+    "NO_FENCING",
+    "this cluster has no fencing device",
+    "see: paceline help fencing",
+  );
 }
 
 function offQuestion(node: string, staysOff: boolean): string {

@@ -29,6 +29,7 @@ import type { DryRunOptions, OverrideOptions, YesOptions } from "../common/progr
 import { knownNode } from "../common/report-names.ts";
 import { returnNodes, statusOnceQuorate } from "../common/returning-nodes.ts";
 import { reviewDrain, reviewWitnessDrain } from "./drain-review.ts";
+import { notWaiting } from "./state-commands.ts";
 
 /** A drain waits as long as slow databases need to stop. */
 const DRAIN_WAIT_MS = 600_000;
@@ -115,7 +116,12 @@ export async function recoverNodes(
 ): Promise<ExitCode> {
   const effect =
     "changes that no running node has stored will be lost, so resources that were stopped by hand may start";
-  if (options.dryRun) return showDryRun(context, [effect, FROM_FILE, ERASE_ABSENT]);
+  if (options.dryRun) {
+    const report = await withClient(context, (client) => client.request({ method: "status" }));
+    if (!report.warnings.some(({ code }) => code === "STATE_LOST"))
+      throw notWaiting(`${report.node} is not waiting for lost state`);
+    return showDryRun(context, [effect, FROM_FILE, ERASE_ABSENT]);
+  }
   const question = `Without the lost state, ${effect}. Continue?`;
   if (!(await confirmOrThrow(context, question, options.yes === true))) {
     context.err("nothing was done\n");

@@ -5,6 +5,7 @@ import { authorOf, type CliContext, printJson, withClient } from "../common/cli-
 import { CliError } from "../common/cli-error.ts";
 import { EXIT, type ExitCode } from "../common/cli-exit-codes.ts";
 import { showDryRun } from "../common/dry-run.ts";
+import { currentStatus } from "../common/override-change.ts";
 import { waitMs } from "../common/program-options.ts";
 import { knownNode, knownRows } from "../common/report-names.ts";
 import { verifyStarted } from "../common/resource-verdicts.ts";
@@ -18,7 +19,7 @@ export async function failResource(
   options: PlaceOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const status = await client.request({ method: "status" });
+    const status = await currentStatus(client);
     const only = options.node === undefined ? undefined : knownNode(status, options.node);
     const { resource, node } = theInstance(status, target, only);
     const effect = `${resource} counts as failed on ${node}: the cluster recovers it as after a failed monitor`;

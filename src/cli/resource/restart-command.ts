@@ -4,7 +4,7 @@ import { type CliContext, withClient } from "../common/cli-context.ts";
 import { CliError } from "../common/cli-error.ts";
 import type { ExitCode } from "../common/cli-exit-codes.ts";
 import { showDryRun } from "../common/dry-run.ts";
-import { commitChange, overrideFor } from "../common/override-change.ts";
+import { commitChange, currentStatus, overrideFor } from "../common/override-change.ts";
 import { type OverrideOptions, waitMs } from "../common/program-options.ts";
 import { knownRows } from "../common/report-names.ts";
 import { verifyStarted, verifyStopped } from "../common/resource-verdicts.ts";
@@ -20,7 +20,7 @@ export async function restart(
 ): Promise<ExitCode> {
   const wait = waitMs(options) ?? RESTART_WAIT_MS;
   return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
+    const report = await currentStatus(client);
     if (knownRows(report, target).some((row) => !row.managed)) {
       const why = `${target} is unmanaged: it would not be stopped`;
       throw new CliError("UNMANAGED", why, `paceline explain ${target} shows why`);

@@ -41,7 +41,7 @@ export async function takeOutServer(
   options: OverrideOptions,
 ): Promise<ExitCode> {
   return await withClient(context, async (client) => {
-    const report = await client.request({ method: "status" });
+    const report = await currentStatus(client);
     const found = knownServers(report, name);
     const wanted = found.map(({ target }) => overrideFor(context, { kind, target }, options));
     const shortages = found.flatMap(({ service, server }) => shortageOf(service, server) ?? []);
