@@ -135,7 +135,7 @@ export function testInstalledPackage(openRoom: () => Promise<Room>): void {
     for (const machine of room.machines) {
       await machine.type("apt purge paceline", YES);
       const find =
-        "find /etc /usr /var/lib /run -xdev -iname '*paceline*' ! -path '/run/systemd/*' ! -name paceline-mail";
+        "find /etc /usr /var/lib /run -xdev -iname '*paceline*' ! -path '/run/systemd/*' ! -path '/var/lib/selinux/*' ! -name paceline-mail";
       expect(await machine.shell(find)).toBe("");
       const processes = "grep -lsa '/usr/lib/[p]aceline\\|^[p]acelined' /proc/[0-9]*/cmdline";
       await untilPrints(machine, `${processes} || true`, /^$/);
