@@ -15,7 +15,7 @@ const COPIED = ["src/tools/build/checkout.ts", "test/support/run-summary.ts"].co
 const BODIES = {
   passes: 'test("a", () => {});',
   fails: 'test("a", () => { throw new Error("no"); });',
-  skips: 'test("a", () => {}); test.skip("b", () => {});',
+  skips: 'test("a", () => {}); test("b", (context) => context.skip());',
   rejects:
     'test("a", async () => { Promise.reject(new Error("no")); await new Promise(setImmediate); });',
 };
