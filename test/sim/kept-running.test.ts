@@ -203,3 +203,22 @@ test.each([
     "promote b node1",
   ]);
 });
+
+test.each([
+  ["maintenance", "node2", "r1"],
+  ["unmanage", "job", "r1"],
+  ["unmanage", "job", "db"],
+] as const)(
+  "after %s %s, a node without quorum stops %s, which job depends on",
+  (kind, target, first) => {
+    const resources = `  job: { agent: dummy, prefer: [node2] }
+constraints: { order: [{ first: ${first}, then: job }] }\n`;
+    const { cluster, acts } = inMaintenance(kind, target, { resources });
+    isolate(cluster, "node1");
+    cluster.runFor(AWAY_MS);
+    expect(acts.filter((act) => act.includes("r1"))).toEqual([
+      "stop r1 node1",
+      expect.stringMatching(/^start r1/),
+    ]);
+  },
+);

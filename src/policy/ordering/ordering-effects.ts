@@ -30,11 +30,15 @@ export function applyToClusterAction(flags: number, next: Action, firstFlags: nu
   return changed;
 }
 
-/** The unrunnable stop of a blocked resource also blocks the actions ordered after it. */
+/**
+ * The unrunnable stop of a blocked resource also blocks the actions ordered after it. One that an absent node still
+ * runs does not, like any unmanaged resource. Otherwise a node without quorum would keep what that resource depends on.
+ */
 export function blockedByUnmanagedStop(flags: number, first: Action, next: Action): number {
   const binding = ORDER.firstImpliesNext | ORDER.nextImpliesFirst | ORDER.restart;
   const resource = first.resource;
   if (!(flags & binding) || !resource || resource.managed || !resource.blocked) return 0;
+  if (resource.found.runningOn.length === 1 && resource.leftOn !== undefined) return 0;
   if (first.is(ACT.runnable) || first.task !== "stop" || !next.is(ACT.runnable)) return 0;
   next.clear(ACT.runnable);
   return NEXT_CHANGED;
