@@ -5,25 +5,40 @@ import type { InstanceTable } from "./instance-table.ts";
 import type { LocalInstance } from "./local-instance.ts";
 import type { RecordedOutcome } from "./ocf-outcome.ts";
 
-/**
- * Stops all resources without a DC. Ordering constraints are ignored, because waiting for them
- * would keep addresses up: all resources stop in parallel. A promoted instance is demoted first.
- */
+/** Stops all resources without a DC. A promoted instance is demoted first. */
 export class EmergencyStop {
   /** Stops that have not ended; undefined when no emergency stop is going on. */
   #waiting: Set<string> | undefined;
+  /** The resources whose stop has not been requested yet, in stop order. */
+  #later: string[] = [];
+  #isUrgent = false;
   #failed: string[] = [];
 
   isOngoing(): boolean {
     return this.#waiting !== undefined;
   }
 
-  /** Returns the operations to run, in stop order. */
-  begin(active: ActiveResources, term: number): OperationRequest[] {
-    const resources = active.stopOrder();
-    this.#waiting = new Set(resources);
+  /** An urgent stop has a deadline, so it ignores ordering constraints: all resources stop in parallel. */
+  begin(active: ActiveResources, isUrgent: boolean): void {
+    this.#later = [...active.stopOrder()];
+    this.#waiting = new Set(this.#later);
+    this.#isUrgent = isUrgent;
     this.#failed = [];
-    return resources.flatMap((resource) => stopsOf(active, resource, term));
+  }
+
+  /** Returns the operations that may run now. A failed stop does not hold up the later ones. */
+  takeDue(active: ActiveResources, term: number): OperationRequest[] {
+    // An operation that was already running may have stopped it.
+    for (const resource of this.#later) if (!active.has(resource)) this.#waiting?.delete(resource);
+    const waiting = [...(this.#waiting ?? [])];
+    const orders = waiting.flatMap((resource) => active.stops.orderOf(resource) ?? []);
+    const isDue = (resource: string): boolean => {
+      const own = this.#isUrgent ? undefined : active.stops.orderOf(resource);
+      return !own || !orders.some(({ lane, step }) => lane === own.lane && step < own.step);
+    };
+    const left = this.#later.filter((resource) => waiting.includes(resource));
+    this.#later = left.filter((resource) => !isDue(resource));
+    return left.filter(isDue).flatMap((resource) => stopsOf(active, resource, term));
   }
 
   /** Returns the instances in stop order during an emergency stop, and otherwise by name. */

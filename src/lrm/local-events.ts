@@ -90,8 +90,8 @@ export type LocalInput =
   | { readonly kind: "blocks-recorded"; readonly ids: readonly string[] }
   /** How a DC would stop the resources of the active definition. */
   | { readonly kind: "stop-plan"; readonly plan: StopPlan }
-  /** Stops all resources without a DC, when membership is lost or the node leaves on its own. */
-  | { readonly kind: "stop-all"; readonly reason: string };
+  /** Stops all resources without a DC, when the node leaves on its own or, urgently, before its watchdog is trusted. */
+  | { readonly kind: "stop-all"; readonly reason: string; readonly isUrgent?: true };
 
 /** Outputs of the local manager, to be performed in order. */
 export type LocalOutput =

@@ -189,7 +189,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
         this.#active.stops.plan = input.plan;
         break;
       case "stop-all":
-        this.#stopAll(input.reason);
+        this.#stopAll(input.reason, input.isUrgent === true);
         break;
     }
   }
@@ -263,7 +263,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
     return true;
   }
 
-  #stopAll(reason: string): void {
+  #stopAll(reason: string, isUrgent: boolean): void {
     if (this.#emergency.isOngoing()) return;
     const resources = this.#active.stopOrder();
     const message = `everything active on this node is stopped: ${reason}`;
@@ -272,13 +272,13 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       for (const request of instance.dropAll()) this.#answers.refuse(request, "stopping", reason);
       this.#monitors.endAll(instance);
     }
-    for (const each of this.#emergency.begin(this.#active, this.#term)) {
-      this.#enqueue(this.#instances.of(each.resource), each, true);
-    }
-    this.#reportEmergency();
+    this.#emergency.begin(this.#active, isUrgent);
+    this.#continueEmergency();
   }
 
-  #reportEmergency(): void {
+  #continueEmergency(): void {
+    for (const each of this.#emergency.takeDue(this.#active, this.#term))
+      this.#enqueue(this.#instances.of(each.resource), each, true);
     const failed = this.#emergency.takeOutcome();
     if (failed !== undefined) this.#outputs.allStopped(failed);
   }
@@ -390,7 +390,7 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
       if (!run.own) this.#answers.reply(run.request, record);
       for (const same of instance.takeRepeats(run.asked)) this.#answers.reply(same, record);
     }
-    if (this.#emergency.ended(run.request, outcome)) this.#reportEmergency();
+    if (this.#emergency.ended(run.request, outcome)) this.#continueEmergency();
     return true;
   }
 }

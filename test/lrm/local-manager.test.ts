@@ -270,6 +270,25 @@ describe("stopping everything", () => {
     expect(bench.execute("start", { resource: "new" })).toEqual(["guard new,web", "run new.start"]);
   });
 
+  test.each([
+    [{}, ["run web.stop"], ["run db.stop"]],
+    [{ isUrgent: true }, ["run web.stop", "run db.stop"], []],
+  ] as const)(
+    "follows the order of the stop plan unless it is urgent: %o",
+    (urgency, first, next) => {
+      const bench = new Bench();
+      const plan = new Map(["web", "db"].map((id, step) => [id, { order: { lane: 0, step } }]));
+      bench.step({ kind: "stop-plan", plan });
+      for (const resource of ["db", "web"]) {
+        bench.execute("start", { resource });
+        bench.done(`${resource}.start`, 0);
+      }
+      expect(bench.step({ kind: "stop-all", reason: "leaving", ...urgency })).toEqual(first);
+      expect(bench.done("web.stop", 1)).toEqual(next);
+      expect(bench.done("db.stop", 0)).toContain("all-stopped web");
+    },
+  );
+
   test("waits for the operation in progress, and is over at once when nothing is active", () => {
     const bench = new Bench();
     expect(bench.step({ kind: "stop-all", reason: "leaving" })).toEqual(["all-stopped -"]);

@@ -88,7 +88,7 @@ export class OwnWatchdog {
     if (mustStop && !this.#stopsForWatchdog) {
       const reason =
         "the other nodes rely on its watchdog, and it has no quorum to record a disarming";
-      node.events.add("lrm", { kind: "stop-all", reason });
+      node.events.add("lrm", { kind: "stop-all", reason, isUrgent: true });
     }
     this.#stopsForWatchdog = mustStop;
   }
