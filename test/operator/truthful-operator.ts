@@ -178,7 +178,11 @@ export class TruthfulOperator {
     const end = site.now() + PATIENCE_MS;
     while (site.hasPower(peer)) {
       const report = yield* site.status(peer);
-      if (report !== undefined && !mayStartAlone(report, node)) return;
+      // A fencing by hand may have booted the node already.
+      const isBack = report?.nodes.some(
+        ({ name, state }) => name === node && state !== "offline" && site.hasDaemon(node),
+      );
+      if (isBack || (report !== undefined && !mayStartAlone(report, node))) return;
       if (site.now() > end) throw new Error(`the tie-breaker does not record ${peer}'s takeover`);
       yield STATUS_INTERVAL_MS;
     }
