@@ -277,7 +277,12 @@ describe("stopping everything", () => {
     "follows the order of the stop plan unless it is urgent: %o",
     (urgency, first, next) => {
       const bench = new Bench();
-      const plan = new Map(["web", "db"].map((id, step) => [id, { order: { lane: 0, step } }]));
+      const plan = new Map(
+        ["web", "db"].map((id, step) => [
+          id,
+          { stop: undefined, demote: undefined, order: { lane: 0, step } },
+        ]),
+      );
       bench.step({ kind: "stop-plan", plan });
       for (const resource of ["db", "web"]) {
         bench.execute("start", { resource });
