@@ -26,6 +26,11 @@ export class EmergencyStop {
     this.#failed = [];
   }
 
+  /** Makes the ongoing stop urgent. */
+  hurry(): void {
+    this.#isUrgent = true;
+  }
+
   /** Returns the operations that may run now. A failed stop does not hold up the later ones. */
   takeDue(active: ActiveResources, term: number): OperationRequest[] {
     // An operation that was already running may have stopped it.

@@ -264,7 +264,11 @@ export class LocalManager implements Machine<LocalInput, LocalOutput> {
   }
 
   #stopAll(reason: string, isUrgent: boolean): void {
-    if (this.#emergency.isOngoing()) return;
+    if (this.#emergency.isOngoing()) {
+      if (isUrgent) this.#emergency.hurry();
+      this.#continueEmergency();
+      return;
+    }
     const resources = this.#active.stopOrder();
     const message = `everything active on this node is stopped: ${reason}`;
     this.#outputs.note("warn", "stopping-everything", message, { resources });

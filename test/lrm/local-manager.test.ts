@@ -294,6 +294,30 @@ describe("stopping everything", () => {
     },
   );
 
+  test("an urgent request ends the waits of an orderly stop", () => {
+    const bench = new Bench();
+    const planned = (step: number) => ({
+      stop: undefined,
+      demote: undefined,
+      order: { lane: 0, step },
+    });
+    bench.step({
+      kind: "stop-plan",
+      plan: new Map([
+        ["web", planned(0)],
+        ["db", planned(1)],
+      ]),
+    });
+    for (const resource of ["db", "web"]) {
+      bench.execute("start", { resource });
+      bench.done(`${resource}.start`, 0);
+    }
+    expect(bench.step({ kind: "stop-all", reason: "leaving" })).toEqual(["run web.stop"]);
+    expect(bench.step({ kind: "stop-all", reason: "watchdog", isUrgent: true })).toEqual([
+      "run db.stop",
+    ]);
+  });
+
   test("waits for the operation in progress, and is over at once when nothing is active", () => {
     const bench = new Bench();
     expect(bench.step({ kind: "stop-all", reason: "leaving" })).toEqual(["all-stopped -"]);

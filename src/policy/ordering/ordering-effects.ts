@@ -38,7 +38,7 @@ export function blockedByUnmanagedStop(flags: number, first: Action, next: Actio
   const binding = ORDER.firstImpliesNext | ORDER.nextImpliesFirst | ORDER.restart;
   const resource = first.resource;
   if (!(flags & binding) || !resource || resource.managed || !resource.blocked) return 0;
-  if (resource.found.runningOn.length === 1 && resource.leftOn !== undefined) return 0;
+  if (resource.leftOn && resource.found.runningOn.every(({ online }) => !online)) return 0;
   if (first.is(ACT.runnable) || first.task !== "stop" || !next.is(ACT.runnable)) return 0;
   next.clear(ACT.runnable);
   return NEXT_CHANGED;
