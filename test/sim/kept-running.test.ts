@@ -222,3 +222,16 @@ constraints: { order: [{ first: ${first}, then: job }] }\n`;
     ]);
   },
 );
+
+test("a node without quorum stops r1, although a dependent is left on several absent nodes", () => {
+  const resources = `  job: { agent: dummy }
+  set: { clone: job, meta: { clone-max: 2 }, prefer: [node2, node3] }
+constraints: { order: [{ first: r1, then: set }] }\n`;
+  const { cluster, acts } = inMaintenance("unmanage", "set", { resources });
+  isolate(cluster, "node1");
+  cluster.runFor(AWAY_MS);
+  expect(acts.filter((act) => act.includes("r1"))).toEqual([
+    "stop r1 node1",
+    expect.stringMatching(/^start r1/),
+  ]);
+});

@@ -1,9 +1,11 @@
 import { describeCause } from "../explain/reason-text.ts";
 import { ACT, ORDER } from "../state/action-flags.ts";
 import { actionsInSlot } from "../state/action-index.ts";
-import type { Action, Node, Resource } from "../state/entities.ts";
+import type { Action, Link, Node, Resource } from "../state/entities.ts";
+import { mustGiveUp } from "../state/quorum-loss.ts";
 import { primitivesOf, roleOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
+import type { WorkingSet } from "../state/working-set.ts";
 
 /** Bits that report which action an ordering has changed. */
 export const FIRST_CHANGED = 1;
@@ -42,6 +44,14 @@ export function blockedByUnmanagedStop(flags: number, first: Action, next: Actio
   if (first.is(ACT.runnable) || first.task !== "stop" || !next.is(ACT.runnable)) return 0;
   next.clear(ACT.runnable);
   return NEXT_CHANGED;
+}
+
+/** Whether a stop or demote must go ahead, although a blocked resource that should stop before it cannot. */
+export function isBlockOverruled(ws: WorkingSet, { first, next }: Link): boolean {
+  if (!first.resource?.blocked || first.resource.managed) return false;
+  if (next.resource === undefined || next.resource === first.resource) return false;
+  const isLowering = ({ task }: Action): boolean => task === "stop" || task === "demote";
+  return isLowering(first) && isLowering(next) && mustGiveUp(ws, next.resource);
 }
 
 function clearBecause(action: Action, flag: number, cause: Action): void {

@@ -14,6 +14,7 @@ import {
   blockedByUnmanagedStop,
   type Effect,
   FIRST_CHANGED,
+  isBlockOverruled,
   NEXT_CHANGED,
 } from "./ordering-effects.ts";
 
@@ -122,6 +123,10 @@ class OrderingUpdater {
     const firstNode = placeOf(original);
     const nextNode = placeOf(next);
     if (link.flags & ORDER.ifOnSameNode && firstNode && nextNode && firstNode !== nextNode) {
+      link.flags = ORDER.none;
+      return 0;
+    }
+    if (isBlockOverruled(this.ws, link)) {
       link.flags = ORDER.none;
       return 0;
     }

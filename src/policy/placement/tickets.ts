@@ -11,9 +11,11 @@ import {
 import type { FoundState, Resource } from "../state/entities.ts";
 import { fenceNode } from "../state/fencing-need.ts";
 import { addLocation } from "../state/nodes.ts";
+import { mustGiveUp } from "../state/quorum-loss.ts";
 import type { Ticket, TicketUse } from "../state/resource-config.ts";
 import { parseRole, ROLE } from "../state/roles.ts";
 import type { WorkingSet } from "../state/working-set.ts";
+import { block } from "../unpack/active.ts";
 
 /**
  * Tickets: a site may run certain resources only while it holds their ticket (Pacemaker Explained,
@@ -82,8 +84,8 @@ function applyLoss(ws: WorkingSet, resource: Resource, use: TicketUse): void {
       return;
     case "freeze":
       if (!roleMatches(found, use)) return;
-      resource.managed = false;
-      resource.blocked = true;
+      if (mustGiveUp(ws, resource)) ban();
+      else block(resource);
   }
 }
 

@@ -1,6 +1,7 @@
 import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import type { Assignment, FoundState, Node, Resource } from "../state/entities.ts";
 import { addLocation } from "../state/nodes.ts";
+import { mustGiveUp } from "../state/quorum-loss.ts";
 import type { CloneConfig } from "../state/resource-config.ts";
 import { ROLE } from "../state/roles.ts";
 import { ScoreTable } from "../state/score-table.ts";
@@ -51,9 +52,10 @@ export function activeCount(resource: Resource): number {
 }
 
 function applyMultipleActive(ws: WorkingSet, resource: Resource): void {
-  if (resource.config.multipleActive === "stop_only") {
+  const { multipleActive } = resource.config;
+  if (multipleActive === "stop_only" || (multipleActive === "block" && mustGiveUp(ws, resource))) {
     forbidEverywhere(ws, resource.assignment, "active on several nodes");
-  } else if (resource.config.multipleActive === "block") {
+  } else if (multipleActive === "block") {
     block(resource);
     const { parent } = resource;
     const whole = parent?.variant === "group" || parent?.variant === "bundle";

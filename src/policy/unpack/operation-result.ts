@@ -4,6 +4,7 @@ import { INFINITY_SCORE } from "../../model/definition/score.ts";
 import { canFence } from "../state/fencing-need.ts";
 import type { OperationConfig } from "../state/history-entries.ts";
 import { addLocation } from "../state/nodes.ts";
+import { mustGiveUp } from "../state/quorum-loss.ts";
 import { isAnonymousClone, isBundled, topOf } from "../state/resource-state.ts";
 import { ROLE } from "../state/roles.ts";
 import { failedBan } from "../state/score-table.ts";
@@ -156,7 +157,10 @@ function conclude(tools: HistoryTools, state: HistoryState, result: Result): boo
     updateState(tools, state, result, result.rc);
     return false;
   }
-  const { onFail, failRole } = tools.configs.config(resource, record.operation, record.intervalMs);
+  const config = tools.configs.config(resource, record.operation, record.intervalMs);
+  const { failRole } = config;
+  const canStop = config.onFail === "block" && record.operation !== "stop";
+  const onFail = canStop && mustGiveUp(tools.ws, resource) ? "ban" : config.onFail;
   if (result.status === EXECUTION.notInstalled) {
     if (onFail === "ignore") state.onFail = "ban";
     addLocation(tools.ws, banned, node, -INFINITY_SCORE, failedBan("hard error"));
