@@ -26,7 +26,11 @@ export const COPY_FROM_ARCHIVE = `cp ${ARCHIVE}/%f %p`;
 /** While a node has this file, its archive_command hangs. */
 export const HOLD = `${HOME}/hold`;
 const COPY_TO_ARCHIVE = `while test -e ${HOLD}; do sleep 0.1; done; test ! -f ${ARCHIVE}/%f && cp %p ${ARCHIVE}/%f.tmp && mv ${ARCHIVE}/%f.tmp ${ARCHIVE}/%f`;
-export const BACKUPS_PAGE = manualSection("postgresql-admin", "Backups");
+/** With the data directory of the version under test. */
+export const BACKUPS_PAGE = manualSection("postgresql-admin", "Backups").replaceAll(
+  "/var/lib/postgresql/17/main",
+  DATA,
+);
 
 /** Runs shell commands as the database's user, with the programs of the version under test. */
 export async function asOwner(node: LabNode, ...commands: string[]): Promise<void> {
