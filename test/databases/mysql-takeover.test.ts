@@ -5,36 +5,61 @@ import { asRoot, SCHEMA } from "../drills/databases/drilled-mysql.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_4, setup } from "../support/released-build.ts";
-import { MysqlLab, needsOf, TEST_MS } from "./mysql-lab.ts";
+import { ENGINES, MysqlLab, needsOf, TEST_MS } from "./mysql-lab.ts";
 import { succeed } from "./postgresql-lab.ts";
 
-describe.skipIf(lacks(...needsOf("MariaDB"), GIT_HISTORY))(
-  "MariaDB servers that release 0.4 has started",
-  { timeout: TEST_MS },
-  () => {
-    beforeAll(setup, TEST_MS);
+for (const engine of ENGINES)
+  describe.skipIf(lacks(...needsOf(engine), GIT_HISTORY))(
+    `${engine} servers that release 0.4 has started`,
+    { timeout: TEST_MS },
+    () => {
+      beforeAll(setup, TEST_MS);
 
-    test("keep running, claim their files, send a copy and switch over", async () => {
-      const db = new MysqlLab("MariaDB");
-      for (const node of db.nodes) node.start(RELEASE_0_4.daemon);
-      await asRoot(await db.primary(), SCHEMA);
-      const primary = await db.verify("first");
-      const pids = db.nodes.map((node) => db.serverPid(node));
-      for (const node of db.nodes) {
-        await node.restart();
+      test("keep running, claim their files, send a copy and switch over", async () => {
+        const db = new MysqlLab(engine);
+        for (const node of db.nodes) node.start(RELEASE_0_4.daemon);
+        await asRoot(await db.primary(), SCHEMA);
+        const primary = await db.verify("first");
+        const pids = db.nodes.map((node) => db.serverPid(node));
+        for (const node of db.nodes) {
+          await node.restart();
+          await formed(db.nodes);
+          await db.until("the files are claimed", async () =>
+            readdirSync(join(node.agentRunDir, "mysql-db-server")).includes("claims"),
+          );
+        }
+        await db.healthy(primary);
+        expect(db.nodes.map((node) => db.serverPid(node))).toEqual(pids);
+        const [copied, successor] = db.others(primary);
+        await succeed(primary.paceline("resource", "reinit", "db", copied.name));
+        await db.problem(copied, "reinit was requested");
+        await db.verify("copied");
+        await succeed(primary.paceline("resource", "switchover", "db", successor.name, "--wait"));
+        expect((await db.verify("switched")).name).toBe(successor.name);
+      });
+
+      test("exchange copies and the primary's role with a node of this release", async () => {
+        const db = new MysqlLab(engine);
+        for (const node of db.nodes) node.start(RELEASE_0_4.daemon);
+        await asRoot(await db.primary(), SCHEMA);
+        const earlier = await db.verify("first");
+        const [upgraded] = db.others(earlier);
+        await upgraded.restart();
         await formed(db.nodes);
-        await db.until("the files are claimed", async () =>
-          readdirSync(join(node.agentRunDir, "mysql-db-server")).includes("claims"),
-        );
-      }
-      await db.healthy(primary);
-      expect(db.nodes.map((node) => db.serverPid(node))).toEqual(pids);
-      const [copied, successor] = db.others(primary);
-      await succeed(primary.paceline("resource", "reinit", "db", copied.name));
-      await db.problem(copied, "reinit was requested");
-      await db.verify("copied");
-      await succeed(primary.paceline("resource", "switchover", "db", successor.name, "--wait"));
-      expect((await db.verify("switched")).name).toBe(successor.name);
-    });
-  },
-);
+        await db.healthy(earlier);
+        for (const [donor, copied] of [
+          [earlier, upgraded],
+          [upgraded, earlier],
+        ] as const) {
+          await succeed(upgraded.paceline("resource", "reinit", "db", copied.name));
+          const setAside = new RegExp(`on ${copied.name}: .*reinit was requested`);
+          await db.until("the copy has begun", async () =>
+            setAside.test((await upgraded.paceline("status")).stdout),
+          );
+          expect((await db.verify(`from-${donor.name}`)).name).toBe(donor.name);
+          await succeed(upgraded.paceline("resource", "switchover", "db", copied.name, "--wait"));
+          expect((await db.verify(`to-${copied.name}`)).name).toBe(copied.name);
+        }
+      });
+    },
+  );
