@@ -24,6 +24,11 @@ test.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))(
     });
 
     const page = new FollowedPage("no-primary", labTerminals(db.lab));
+    await db.problem(node3, "--accept-loss");
+    const choice = ["resource", "choose-data", "db", "node3", "--accept-loss", "--dry-run"];
+    expect((await node3.paceline(...choice)).stdout).toMatch(
+      /confirmed writes that node3 lacks are lost \(.*may be outdated/,
+    );
     await page.follow("Confirmed commits could be lost", "node3");
     expect((await node3.paceline("history")).stdout).not.toContain("all is well again");
     await page.follow("Commits wait for a replica", "node3");
