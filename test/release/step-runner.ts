@@ -1,9 +1,12 @@
 /* Runs the steps of a part, and records their results. */
+
+import { spawn } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { VERSION } from "../../src/core/version.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
-import { spawnBound } from "../../src/tools/lab/at-end.ts";
+import { atEnd } from "../../src/tools/lab/at-end.ts";
+import { treeOf, tryKill } from "../../src/tools/lab/process-tree.ts";
 import { RECORDING, type Recording } from "./file-recorder.ts";
 import type { CommandPart, CommandStep, Part, TestPart } from "./release-parts.ts";
 import { appendResult, readResults } from "./step-results.ts";
@@ -106,12 +109,17 @@ async function execute(
   const file = openSync(log, "a");
   const inherited = Object.entries(process.env).filter(([name]) => !TEST_VARIABLES.test(name));
   const env = { ...Object.fromEntries(inherited), NO_COLOR: "1", ...variables };
-  const child = spawnBound("sh", ["-c", `exec env ${line}`], {
+  const child = spawn("sh", ["-c", `exec env ${line}`], {
     cwd: ROOT,
     env,
     stdio: ["ignore", file, file],
   });
   closeSync(file);
+  // After SIGKILL, the tests could not remove their namespaces and servers.
+  const forget = atEnd(() => {
+    for (const pid of child.pid === undefined ? [] : treeOf(child.pid)) tryKill(pid, "SIGTERM");
+  });
+  child.once("exit", forget);
   const [code, signal] = await new Promise<[number | null, string | null]>((done) =>
     child.once("close", (...end) => done(end)),
   );
