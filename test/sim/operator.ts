@@ -236,15 +236,13 @@ export class Operator {
       for (const resource of this.#resources) ids.push(`ban:${resource}:${node.name}`);
     }
     for (const id of this.overrideCalls.keys()) if (!ids.includes(id)) ids.push(id);
-    // A rename moves a resource's overrides to new ids. That is a write which the history of the old id lacks.
+    // A rename moves a resource's overrides to new ids.
     const stored = this.#cluster.observe(host)?.cib?.overrides ?? [];
     const renamed = stored.map(({ id }) => id).filter((id) => !ids.includes(id));
     const calls = ids.map((id) => {
       const recorder = this.#recorderOf(id);
       return { id, recorder, done: recorder.begin(host.name, { kind: "remove" }, this.#now()) };
     });
-    for (const id of renamed)
-      this.overrideCalls.delete(id.replace(/:[rs](?=\d)/, (name) => (name === ":r" ? ":s" : ":r")));
     this.#ask(host, { method: "override-remove", ids: [...ids, ...renamed] }, (reply) => {
       if (effectOf(reply) === "none") for (const each of calls) each.recorder.withdraw(each.done);
       if (!reply.ok) return;

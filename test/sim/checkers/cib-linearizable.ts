@@ -2,7 +2,8 @@ import { definitionRegister, overrideRegister } from "../../support/cib-register
 import { judgeLinearizability } from "../../support/linearizability.ts";
 import { lastLineOf, type Operator } from "../operator.ts";
 import type { SimulatedCluster } from "../simulated-cluster.ts";
-import type { Checker } from "./checker.ts";
+import type { SimulatedHost } from "../simulated-host.ts";
+import type { Checker, NodeObservation } from "./checker.ts";
 
 /** The version that founding the cluster gives, and what tells its text from others. */
 const FOUNDED = 1;
@@ -16,10 +17,23 @@ export class CibLinearizable implements Checker {
   readonly name = "cib-linearizable";
   readonly #foundingText: string;
   readonly #operator: () => Operator | undefined;
+  /** The id under which each reason was first stored. The operator never repeats a reason. */
+  readonly #firstIds = new Map<string, string>();
+  /** A rename has moved an override from or to these ids. Their histories of calls lack that write. */
+  readonly #moved = new Set<string>();
 
   constructor(foundingText: string, operator: () => Operator | undefined) {
     this.#foundingText = foundingText;
     this.#operator = operator;
+  }
+
+  afterStep(_: SimulatedHost, { cib }: NodeObservation): undefined {
+    for (const { id, reason } of cib?.overrides ?? []) {
+      if (reason === undefined) continue;
+      const first = this.#firstIds.get(reason);
+      if (first === undefined) this.#firstIds.set(reason, id);
+      else if (first !== id) this.#moved.add(first).add(id);
+    }
   }
 
   atEnd(cluster: SimulatedCluster): string | undefined {
@@ -43,6 +57,7 @@ export class CibLinearizable implements Checker {
 
   #overrides(cluster: SimulatedCluster, { overrideCalls }: Operator): string | undefined {
     for (const [id, recorder] of overrideCalls) {
+      if (this.#moved.has(id)) continue;
       const calls = [...recorder.calls()];
       for (const host of cluster.hosts) {
         const shown = cluster.observe(host)?.cib?.overrides;
