@@ -20,6 +20,23 @@ function stopsOf(lines: readonly string[]): string[] {
 
 describe.each([
   {
+    cause: "on-fail: block",
+    lines: ["primitive web monitor=10s monitor.on-fail=block", "is web started a", "failed web a"],
+    nodes: ["a"],
+  },
+  {
+    cause: "the failed stop of a later member of its group",
+    lines: [
+      "primitive web",
+      "primitive job stop.on-fail=block",
+      "group both web job",
+      "is web started a",
+      "is job started a",
+      "is job stuck a",
+    ],
+    nodes: ["a"],
+  },
+  {
     cause: "multiple-active: block",
     lines: ["primitive web multiple-active=block", "is web started a", "is web started b"],
     nodes: ["a", "b"],
