@@ -77,9 +77,10 @@ export class RedisHost {
   async launch(): Promise<void> {
     if (this.pid() !== undefined) return;
     this.files.forget("password");
-    const socket =
-      pathOf(this.configured.get("unixsocket")) ??
-      `${lendDirectory(this.files.path("server"), this.owner.account)}/socket`;
+    const ownSocket = `${this.files.path("server")}/socket`;
+    const socket = pathOf(this.configured.get("unixsocket")) ?? ownSocket;
+    // CONFIG REWRITE saves the agent's own socket in the server's file.
+    if (socket === ownSocket) lendDirectory(dirname(ownSocket), this.owner.account);
     try {
       if (/\p{Cc}/u.test(socket)) throw new Error("the path of unixsocket has a control character");
       await this.#provideDirectoryOf(socket);
