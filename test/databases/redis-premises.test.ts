@@ -114,7 +114,13 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis's settings", { timeout: 
     const [primary, replica] = await cluster.begin();
     for (const node of cluster.lab.nodes) expect(await cli(node, "CONFIG REWRITE")).toBe("OK");
     expect(readFileSync(configFile(primary), "utf8")).toContain("\nuser paceline-");
-    writeFileSync(configFile(replica), readFileSync(configFile(primary)));
+    // The copy also names the socket of a resource that has since been renamed.
+    const copy = readFileSync(configFile(primary), "utf8");
+    expect(copy).toContain("/redis-cache-server/server/socket");
+    writeFileSync(
+      configFile(replica),
+      copy.replace("/redis-cache-server/server/", "/redis-old/server/"),
+    );
     await cluster.untilHealthy(primary);
     await Promise.all(cluster.lab.nodes.map((node) => node.crash()));
     cluster.start();

@@ -77,10 +77,7 @@ export class RedisHost {
   async launch(): Promise<void> {
     if (this.pid() !== undefined) return;
     this.files.forget("password");
-    const ownSocket = `${this.files.path("server")}/socket`;
-    const socket = pathOf(this.configured.get("unixsocket")) ?? ownSocket;
-    // CONFIG REWRITE saves the agent's own socket in the server's file.
-    if (socket === ownSocket) lendDirectory(dirname(ownSocket), this.owner.account);
+    const socket = this.#chooseSocket();
     try {
       if (/\p{Cc}/u.test(socket)) throw new Error("the path of unixsocket has a control character");
       await this.#provideDirectoryOf(socket);
@@ -91,6 +88,15 @@ export class RedisHost {
     const pidFile = pathOf(this.configured.get("pidfile"));
     if (pidFile !== undefined) await succeeds(() => this.#provideDirectoryOf(pidFile));
     await this.runAgent("launch", socket);
+  }
+
+  /** CONFIG REWRITE saves the agent's own socket in the server's file, where it outlasts a rename or an upgrade. */
+  #chooseSocket(): string {
+    const directory = this.files.path("server");
+    const configured = pathOf(this.configured.get("unixsocket"));
+    const isAgents = configured?.startsWith(`${resolve(directory, "../..")}/redis-`);
+    if (configured !== undefined && !isAgents) return configured;
+    return `${lendDirectory(directory, this.owner.account)}/socket`;
   }
 
   #provideDirectoryOf(file: string): Promise<void> {
