@@ -4,6 +4,7 @@ import {
   copyFileSync,
   mkdirSync,
   readFileSync,
+  rmSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
@@ -46,7 +47,8 @@ const COMMON = [
 
 const OWN: Readonly<Record<Engine, readonly string[]>> = {
   MariaDB: [
-    "plugin_load_add = file_key_management;simple_password_check;password_reuse_check",
+    "plugin_load_add = file_key_management",
+    "plugin_load_add = simple_password_check;password_reuse_check",
     `file_key_management_filename = ${KEYS}/keys.txt`,
     "innodb_encrypt_tables = ON",
     "innodb_encrypt_log = ON",
@@ -78,6 +80,12 @@ const OWN: Readonly<Record<Engine, readonly string[]>> = {
     "binlog_transaction_compression = ON",
   ],
 };
+
+function writeKey({ host }: LabNode, byte: string): void {
+  makeOwnedDirectories("mysql", host!.pathOf(KEYS));
+  writeFileSync(host!.pathOf(`${KEYS}/keys.txt`), `1;${byte.repeat(32)}\n`);
+  chmodSync(host!.pathOf(`${KEYS}/keys.txt`), 0o644);
+}
 
 /** The manifest of a keyring lies beside the program, so the lab gets an installation of its own. */
 function installKeyring({ lab, nodes }: MysqlLab): void {
@@ -141,9 +149,7 @@ for (const engine of ENGINES) {
       useIpv6(db);
       if (engine === "MySQL") installKeyring(db);
       for (const node of db.nodes) {
-        makeOwnedDirectories("mysql", node.host!.pathOf(KEYS));
-        writeFileSync(node.host!.pathOf(`${KEYS}/keys.txt`), `1;${"5a".repeat(32)}\n`);
-        chmodSync(node.host!.pathOf(`${KEYS}/keys.txt`), 0o644);
+        writeKey(node, "5a");
         addOptions(node, ...COMMON, ...OWN[engine]);
         node.start();
       }
@@ -182,3 +188,31 @@ for (const engine of ENGINES) {
     });
   });
 }
+
+test.skipIf(lacks(...needsOf("MariaDB")))(
+  "a MariaDB node gets no copy until it has the primary's keys",
+  { timeout: TEST_MS },
+  async () => {
+    const db = new MysqlLab("MariaDB");
+    for (const node of db.nodes) {
+      writeKey(node, "5a");
+      addOptions(node, ...OWN.MariaDB.filter((line) => line.includes("file_key_management")));
+    }
+    const primary = await db.start();
+    await asRoot(primary, ["CREATE TABLE shop.secret ENCRYPTED = YES AS SELECT 7 AS id"]);
+    const [copied] = db.others(primary);
+    writeKey(copied, "6b");
+    const { code, stderr } = await primary.paceline("resource", "reinit", "db", copied.name);
+    expect(stderr).toContain(`lacks the encryption key 1 of ${primary.name}`);
+    expect(code).toBe(1);
+    expect(setAside(copied)).toEqual([]);
+
+    await db.standby(copied);
+    rmSync(copied.host!.pathOf(`${DATA}/paceline.id`));
+    await succeed(primary.paceline("node", "online", copied.name));
+    await db.reason(primary, "ENCRYPTION_KEYS_DIFFER");
+    writeKey(copied, "5a");
+    await db.verify("copied");
+    expect(await valueOn(copied, "(SELECT id FROM shop.secret)")).toBe("7");
+  },
+);

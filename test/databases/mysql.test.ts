@@ -1,3 +1,4 @@
+import { mkdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { setAside } from "../drills/databases/drilled-mysql.ts";
 import { MARIADB_DATA } from "../support/installed-servers.ts";
@@ -9,6 +10,8 @@ for (const engine of ENGINES) {
   describe.skipIf(lacks(...needsOf(engine)))(engine, { timeout: TEST_MS }, () => {
     test("switches over and restarts without a new copy, and reinit makes one", async () => {
       const db = new MysqlLab(engine);
+      // As on a volume of its own, the data directory has a directory that only root can read.
+      for (const { host } of db.nodes) mkdirSync(host!.pathOf(`${MARIADB_DATA}/lost+found`), 0o700);
       const first = await db.start();
       const [second, third] = db.others(first);
       await db.healthy(first);

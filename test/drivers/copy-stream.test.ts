@@ -14,7 +14,7 @@ async function transfer(secret: string, ...frames: Buffer[]) {
   onTestFinished(() => void server.close());
   await once(server.listen(0, "127.0.0.1"), "listening");
   const socket = await connectStream(secret, "127.0.0.1", (server.address() as AddressInfo).port);
-  return await text(readStream(socket, () => undefined));
+  return await text(readStream(socket, { size: () => undefined, keys: () => undefined }));
 }
 
 const data = frame("data", "x".repeat(100_000));

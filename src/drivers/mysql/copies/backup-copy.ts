@@ -13,9 +13,11 @@ import { holdsWithin } from "../../common/driver-attempts.ts";
 import type { History } from "../gtids/gtid-position.ts";
 import { historyOfBackup } from "../gtids/mariadb-gtids.ts";
 import type { MysqlHost } from "../host/mysql-host.ts";
+import type { Options } from "../host/server-options.ts";
 import { backupError, copyPort } from "./backup-donor.ts";
 import type { CopyRequest } from "./copy-request.ts";
 import { connectStream, readStream } from "./copy-stream.ts";
+import { type KeyDigests, readKeys, requireKeys } from "./encryption-keys.ts";
 
 /** The primary's next monitor starts the donor. */
 const DONOR_MS = 15_000;
@@ -26,6 +28,7 @@ export async function takeBackup(
   host: MysqlHost,
   request: CopyRequest,
   directory: string,
+  options: Options,
 ): Promise<History> {
   const { owner } = host;
   const [backupTool, streamTool] = [host.tool("mariadb-backup"), host.tool("mbstream")];
@@ -37,12 +40,13 @@ export async function takeBackup(
     errors += chunk;
   });
   const exit = once(extractor, "close");
-  const failure = await pipeline(receive(host, request, socket), extractor.stdin).catch(errorText);
+  const chunks = receive(host, request, socket, readKeys(host.data, options));
+  const failure = await pipeline(chunks, extractor.stdin).catch((error: Error) => error);
   socket.destroy();
   const [code] = await exit;
-  if (failure && !/EPIPE|Premature/.test(failure)) throw new Error(failure);
+  if (failure && !/EPIPE|Premature/.test(errorText(failure))) throw failure;
   if (failure || code !== 0)
-    throw new Error(`mbstream has failed: ${errors.trim().split("\n")[0] || failure}`);
+    throw new Error(`mbstream has failed: ${errors.trim().split("\n")[0] || failure?.message}`);
   const position = await positionOfBackup(request, directory);
   request.close();
   // The donor has written the page size, the layout of the tablespaces and the options of its key plugin there.
@@ -101,11 +105,15 @@ async function* receive(
   host: MysqlHost,
   request: CopyRequest,
   socket: TLSSocket,
+  keys: KeyDigests,
 ): AsyncGenerator<Buffer> {
   let [bytes, total] = [0, 0];
-  const chunks = readStream(socket, (size) => {
-    total = size;
-    requireSpace(host, size);
+  const chunks = readStream(socket, {
+    size(content) {
+      total = Number(content);
+      requireSpace(host, total);
+    },
+    keys: (content) => requireKeys(keys, JSON.parse(content) as KeyDigests, request.name),
   });
   for await (const chunk of chunks) {
     bytes += chunk.length;

@@ -12,11 +12,15 @@ import { becomeOwner, readdirSync } from "../../common/as-owner.ts";
 import { isRecordedAs, type JobOrder, startOwnProgram } from "../../common/background-jobs.ts";
 import { AGENT_USER, agentPassword } from "../accounts/agent-account.ts";
 import type { MysqlHost } from "../host/mysql-host.ts";
+import { readOptions } from "../host/server-options.ts";
 import { lastLaunch } from "../server/server-launch.ts";
-import { createStreamServer, frame } from "./copy-stream.ts";
+import { acceptsKeys, createStreamServer, frame } from "./copy-stream.ts";
+import { type KeyDigests, readKeys } from "./encryption-keys.ts";
 
 const IDLE_MS = 15_000;
 const STALL_MS = 15_000;
+/** Logs, and the directories that the backup excludes. Only root can read `lost+found`. */
+const NOT_COPIED = /^\.|^lost\+found$|\.\d{6,}$|^ib_logfile|^ibtmp|\.log$/;
 
 export function copyPort(host: MysqlHost): number {
   return Number(host.parameter("copy_port") ?? 4444);
@@ -42,7 +46,9 @@ export async function runDonor(host: MysqlHost, { addresses }: DonorOrder): Prom
   const { files, owner } = host;
   if (!(await isRecordedAs(files, "donor"))) return;
   const secret = files.recall("password")!;
-  const socketPath = lastLaunch(host)?.socket ?? "";
+  const { socket: socketPath = "", parameters = {} } = lastLaunch(host) ?? {};
+  // The option files may have become invalid since the start, which must not prevent a copy.
+  const keys = readKeys(host.data, await readOptions(host, parameters).catch(() => ({})));
   const login = ["[client]", `user=${AGENT_USER}`, `password=${agentPassword(host)}`];
   files.share("backup.cnf", login.join("\n"), owner.account);
   let active = 0;
@@ -52,7 +58,7 @@ export async function runDonor(host: MysqlHost, { addresses }: DonorOrder): Prom
     socket.setKeepAlive(true, 5_000);
     // A receiver that is frozen or has lost power closes nothing.
     socket.setTimeout(STALL_MS).on("timeout", () => socket.writableLength > 0 && socket.destroy());
-    void pipeline(backup(host, socketPath, socket), socket)
+    void pipeline(backup(host, socketPath, keys, socket), socket)
       .catch(() => undefined)
       .then(() => {
         active--;
@@ -78,11 +84,10 @@ export function backupError(log: string): string {
   return /^.*\b(error|failed)\b.*$/im.exec(log)?.[0] ?? log.trim().split("\n").at(-1)!;
 }
 
-/** The size of the tables. Logs are not copied. */
 function sizeOf(directory: string, depth = 0): number {
   return readdirSync(directory).reduce((sum, name) => {
     const stats = lstatSync(join(directory, name), { throwIfNoEntry: false });
-    if (stats === undefined || /^\.|\.\d{6,}$|^ib_logfile|^ibtmp|\.log$/.test(name)) return sum;
+    if (stats === undefined || NOT_COPIED.test(name)) return sum;
     return (
       sum + (stats.isDirectory() && depth === 0 ? sizeOf(join(directory, name), 1) : stats.size)
     );
@@ -92,11 +97,13 @@ function sizeOf(directory: string, depth = 0): number {
 async function* backup(
   host: MysqlHost,
   socketPath: string,
+  keys: KeyDigests,
   socket: TLSSocket,
 ): AsyncGenerator<Buffer> {
   const { owner, files, data } = host;
   try {
     yield frame("size", String(sizeOf(data)));
+    if (acceptsKeys(socket)) yield frame("keys", JSON.stringify(keys));
     const tool = startTool(
       owner.command([
         host.tool("mariadb-backup"),

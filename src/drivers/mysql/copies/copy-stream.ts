@@ -4,23 +4,28 @@
  */
 import { createHmac } from "node:crypto";
 import { once } from "node:events";
-import { connect, createServer, type Server, type TLSSocket } from "node:tls";
+import { connect, createServer, type Server, type TLSSocket, type TlsOptions } from "node:tls";
 
 export type Frame =
   /** The number of bytes to expect, in decimal. */
   | "size"
+  /** The digests of the primary's encryption keys, in JSON. Only for a receiver that `acceptsKeys`. */
+  | "keys"
   | "data"
   /** The last frame. It is empty, or has the reason for a failure. */
   | "end";
 
-const FRAMES: readonly Frame[] = ["size", "data", "end"];
+const FRAMES: readonly Frame[] = ["size", "data", "end", "keys"];
 const HEADER_BYTES = 5;
+/** Release 0.4 offers no protocol, and takes an unknown frame for a failure. */
+const PROTOCOL = "paceline-copy-2";
 /** These suites have forward secrecy, and admit no certificate in place of the key. */
 const TLS = {
   ciphers: "ECDHE-PSK-CHACHA20-POLY1305",
   minVersion: "TLSv1.2",
   maxVersion: "TLSv1.2",
-} as const;
+  ALPNProtocols: [PROTOCOL],
+} satisfies TlsOptions;
 
 function keyOf(secret: string): Buffer {
   return createHmac("sha256", secret).update("paceline copy stream 1").digest();
@@ -52,6 +57,10 @@ export async function connectStream(
   }
 }
 
+export function acceptsKeys(socket: TLSSocket): boolean {
+  return socket.alpnProtocol === PROTOCOL;
+}
+
 export function frame(type: Frame, content: Buffer | string): Buffer {
   const body = Buffer.from(content);
   const header = Buffer.alloc(HEADER_BYTES);
@@ -63,7 +72,7 @@ export function frame(type: Frame, content: Buffer | string): Buffer {
 /** Yields the data. Throws unless the sender confirms that it is complete. */
 export async function* readStream(
   chunks: AsyncIterable<Buffer>,
-  onSize: (bytes: number) => void,
+  handlers: Readonly<Record<"size" | "keys", (content: string) => void>>,
 ): AsyncGenerator<Buffer> {
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of chunks) {
@@ -73,7 +82,7 @@ export async function* readStream(
       const body = rest.subarray(HEADER_BYTES, end);
       rest = rest.subarray(end);
       if (type === "data") yield body;
-      else if (type === "size") onSize(Number(body.toString()));
+      else if (type === "size" || type === "keys") handlers[type](body.toString());
       else if (body.length > 0) throw new Error(body.toString());
       else return;
     }

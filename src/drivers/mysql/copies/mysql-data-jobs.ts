@@ -101,11 +101,9 @@ async function copy(host: MysqlHost, source: Peer, record: DatabaseRecord, optio
     await host.end("fast");
     await request.awaitTurn();
     const directory = stagingDirectory(host);
-    const history = await (host.dialect.name === "MariaDB" ? takeBackup : clone)(
-      host,
-      request,
-      directory,
-    );
+    const history = await (host.dialect.name === "MariaDB"
+      ? takeBackup(host, request, directory, options)
+      : clone(host, request, directory));
     writeLabel(host, directory, record);
     return { reason, history };
   } finally {

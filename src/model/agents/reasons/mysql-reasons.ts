@@ -4,6 +4,7 @@ export const MYSQL_REASONS = {
   ACKNOWLEDGEMENT_LOST: "A replica has the last test write, but its acknowledgement was lost.",
   COPY_NOT_RECEIVED: "A node receives no copy from the primary.",
   COPY_NOT_SENT: "The primary cannot send a copy.",
+  ENCRYPTION_KEYS_DIFFER: "A MariaDB node gets no copy, because it lacks a key of the primary.",
   ERRANT_TRANSACTIONS: "A replica has transactions that the primary lacks.",
   EVENTS_NOT_ENABLED: "Scheduled events could not be enabled on the new primary.",
   FOREIGN_CHANNEL: "The server has a replication channel that the agent does not manage.",
