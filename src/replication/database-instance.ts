@@ -173,7 +173,8 @@ export class DatabaseInstance {
   *observe(): Procedure<ServerState["state"]> {
     this.server = yield* step("observe");
     if ("position" in this.server) {
-      yield* step("remember", "up");
+      // A job is about to stop the server, which is then no failure.
+      if ((yield* step("runningJob")) === undefined) yield* step("remember", "up");
       yield* step("forget", "unanswered", "starting", "launched", "successor");
     }
     return this.server.state;
