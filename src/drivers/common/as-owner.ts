@@ -113,6 +113,7 @@ export const renameSync: typeof fs.renameSync = owned(fs.renameSync);
 export const rmdirSync: typeof fs.rmdirSync = owned(fs.rmdirSync);
 export const rmSync: typeof fs.rmSync = owned(fs.rmSync);
 export const symlinkSync: typeof fs.symlinkSync = owned(fs.symlinkSync);
+export const truncateSync: typeof fs.truncateSync = owned(fs.truncateSync);
 export const writeFileSync: typeof fs.writeFileSync = owned(fs.writeFileSync);
 
 /** Returns undefined if the file cannot be read. */

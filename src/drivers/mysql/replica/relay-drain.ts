@@ -5,7 +5,7 @@
 
 import { basename } from "node:path";
 import type { Millis } from "../../../core/units.ts";
-import { readdirSync, readText, rmSync } from "../../common/as-owner.ts";
+import { readText, rmSync } from "../../common/as-owner.ts";
 import { holdsWithin } from "../../common/driver-attempts.ts";
 import { isOwnUser, SHARED_USER } from "../accounts/replication-accounts.ts";
 import { hasGtid, parseGtids } from "../gtids/mariadb-gtids.ts";
@@ -16,6 +16,7 @@ import { endClientSessions, endSessions, listSessions } from "../server/client-s
 import type { LocalServer } from "../server/local-server.ts";
 import { literal } from "../sql/mysql-sql-session.ts";
 import { forgetReceived, noteRelayEnd } from "./received-history.ts";
+import { relayFilesIn } from "./relay-events.ts";
 import { findUnapplied } from "./relay-log.ts";
 import { type ReplicaStatus, readReplicaStatus } from "./replica-status.ts";
 
@@ -156,7 +157,7 @@ async function drainMariadb(server: LocalServer): Promise<boolean> {
     await server.sql("STOP REPLICA SQL_THREAD", STOP_MS);
     return false;
   }
-  const files = relayFiles(server);
+  const files = relayFilesIn(server.host.data);
   const next = server.host.owner.act(() => findUnapplied(files, (gtid) => hasGtid(applied, gtid)));
   if (next === undefined) return true;
   noteRelayEnd(server.host, files);
@@ -176,15 +177,6 @@ function removeUnlisted(server: LocalServer): void {
   const listed = readText(`${data}/${RELAY_LOG}.index`)
     ?.split("\n")
     .map((path) => basename(path));
-  for (const path of relayFiles(server))
+  for (const path of relayFilesIn(server.host.data))
     if (listed?.includes(basename(path)) === false) owner.act(() => rmSync(path));
-}
-
-/** In the order of their numbers. */
-function relayFiles({ host: { data } }: LocalServer): string[] {
-  const numberOf = (name: string): number => Number(name.split(".")[1]);
-  return readdirSync(data)
-    .filter((name) => name.startsWith(`${RELAY_LOG}.`) && numberOf(name) > 0)
-    .sort((a, b) => numberOf(a) - numberOf(b))
-    .map((name) => `${data}/${name}`);
 }

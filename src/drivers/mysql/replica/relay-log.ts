@@ -2,9 +2,8 @@
  * Reads MariaDB's relay log, to find what a replica has acknowledged but not applied. The layout of events is that
  * of the "Replication Protocol" pages of MariaDB's manual.
  */
-import { closeSync, fstatSync, readSync } from "node:fs";
-import { openSync } from "../../common/as-owner.ts";
 import type { Gtid } from "../gtids/mariadb-gtids.ts";
+import { eventsOf, HEADER_BYTES, type RelayEvent } from "./relay-events.ts";
 
 export interface RelayPosition {
   readonly file: string;
@@ -15,46 +14,10 @@ interface Transaction extends RelayPosition {
   readonly gtid: Gtid;
 }
 
-interface RelayEvent {
-  readonly offset: number;
-  readonly type: number;
-  /** The header, and the first bytes of the body. */
-  readonly start: Buffer;
-  /** The last bytes, which may include a checksum of four. */
-  end(): Buffer;
-}
-
-const MAGIC_BYTES = 4;
-const HEADER_BYTES = 19;
-const GTID_BYTES = 13;
 const EVENT = { query: 2, xid: 16, executeLoad: 18, xaPrepare: 38, gtid: 162, compressed: 165 };
 /** The transaction is one statement, without a commit. */
 const STANDALONE = 1;
 const STATEMENTS = [EVENT.query, EVENT.executeLoad, EVENT.compressed];
-
-/** Returns the offset of an incomplete event, if the file ends with one. */
-function* eventsOf(path: string): Generator<RelayEvent, number | undefined> {
-  const file = openSync(path, "r");
-  const read = (offset: number, length: number): Buffer => {
-    const buffer = Buffer.alloc(length);
-    readSync(file, buffer, 0, length, offset);
-    return buffer;
-  };
-  try {
-    const { size } = fstatSync(file);
-    for (let next = MAGIC_BYTES; next < size; ) {
-      const offset = next;
-      const start = read(offset, HEADER_BYTES + GTID_BYTES);
-      const length = start.readUInt32LE(9);
-      if (length < HEADER_BYTES || offset + length > size) return offset;
-      yield { offset, type: start[4]!, start, end: () => read(offset + length - 13, 13) };
-      next += length;
-    }
-    return undefined;
-  } finally {
-    closeSync(file);
-  }
-}
 
 function endsTransaction({ type, end }: RelayEvent, isStandalone: boolean): boolean {
   if (isStandalone) return STATEMENTS.includes(type);

@@ -10,7 +10,7 @@ import { agentAccountStatements } from "../accounts/agent-account.ts";
 import { passwordDigest, startStatements } from "../accounts/replication-accounts.ts";
 import { SERVER_ID_COUNT, SERVER_IDS } from "../gtids/mariadb-gtids.ts";
 import { SERVER_PREFIX } from "../gtids/mysql-gtids.ts";
-import { amendLabel, ownLabel, shortId } from "../host/mysql-copy-label.ts";
+import { amendLabel, ownLabel, type StoredLabel, shortId } from "../host/mysql-copy-label.ts";
 import type { MysqlHost } from "../host/mysql-host.ts";
 import { LOG_DIRECTORY, provideDirectory } from "../host/server-directories.ts";
 import {
@@ -26,6 +26,7 @@ import {
   type ServerPaths,
 } from "../host/server-options.ts";
 import { requireSupported } from "../host/unsupported-options.ts";
+import { guardRelayLog } from "../replica/relay-guard.ts";
 import {
   durableVariables,
   replicaSide,
@@ -71,7 +72,7 @@ export async function launch(host: MysqlHost, discardsTail: boolean): Promise<vo
   const paths = pathsOf(host, options);
   const facts: Launch = {
     ...paths,
-    serverId: newServerId(),
+    serverId: chooseServerId(host, label),
     log: await chooseLog(host, options),
     runsEvents: options["event_scheduler"] === "ON",
     bindAddress: LOOPBACK.test(options["bind_address"] ?? "")
@@ -129,6 +130,15 @@ async function readUsableOptions(host: MysqlHost) {
   } catch {
     return { options: await readOptions(host, {}), parameters: {} };
   }
+}
+
+/**
+ * A former primary would skip the events with its own ID, and MariaDB's ID also marks a standby's own writes. But a
+ * MySQL replica recognizes its own rotations of the relay log by its ID, and its applier hangs at a foreign one
+ * within a transaction.
+ */
+function chooseServerId({ dialect }: MysqlHost, { serverId, wasPrimary }: StoredLabel): number {
+  return (dialect.name === "MySQL" && !wasPrimary ? serverId : undefined) ?? newServerId();
 }
 
 function newServerId(): number {
@@ -197,6 +207,7 @@ function prepareMariadb({ owner, workDirectory }: MysqlHost, discardsTail: boole
 
 /** Variables that were set with SET PERSIST would override the command line. */
 function prepareMysql({ owner, data }: MysqlHost, pinned: Variables): string[] {
+  owner.act(() => guardRelayLog(data));
   const random = randomBytes(10)
     .toString("hex")
     .replace(/(.{4})(.{4})/, "-$1-$2-");
