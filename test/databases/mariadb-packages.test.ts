@@ -110,6 +110,17 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap"))("MariaDB's packages", { timeout
     expect(copies.join().match(/replaced-/g)).toHaveLength(2);
   }
 
+  /** From 11.4 on, a server without readers keeps its binary logs by default. */
+  async function expectExpiry(replica: Machine): Promise<void> {
+    const oldest = async () => (await sql(replica, "SHOW BINARY LOGS")).split("\t")[0];
+    const before = await oldest();
+    await sql(replica, "SET GLOBAL binlog_expire_logs_seconds = 1");
+    await until("the oldest binary log expires", async () => {
+      await sql(replica, "FLUSH LOCAL BINARY LOGS");
+      return (await oldest()) !== before;
+    });
+  }
+
   test("a minor upgrade restarts no running server, and works node by node", async () => {
     showLogsOnFailure();
     const [first, second, primary] = (await verify()) as [Machine, Machine, Machine];
@@ -142,5 +153,6 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap"))("MariaDB's packages", { timeout
       expect(await machine.shell("cat /var/lib/mysql/mariadb_upgrade_info")).toMatch(/^11\.8\./);
     }
     await expectNoSideEffects();
+    await expectExpiry((await verify())[0]!);
   });
 });

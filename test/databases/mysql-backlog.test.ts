@@ -111,6 +111,37 @@ for (const engine of ENGINES) {
       expect(await keysOn(joining)).toEqual(["first"]);
     });
 
+    test("a former member keeps its account until it has applied what it has confirmed", async () => {
+      const db = new MysqlLab(engine);
+      const primary = await db.start();
+      const [, leaving] = db.others(primary);
+      const account = async () => {
+        const [status] = await asRoot(leaving, ["SHOW REPLICA STATUS"]);
+        return status?.["Source_User"] ?? status?.["Master_User"];
+      };
+      const confirming = await account();
+      expect(confirming).toMatch(/^paceline_\w{8}$/);
+      const sessions = await keepApplying(db, primary);
+      const appliers = await appliersOn(db, [leaving]);
+      await db.write(primary, "queued");
+      await db.define(primary, `never-confirm: [${leaving.name}]`);
+      await db.until(
+        "its account is dropped",
+        async () =>
+          (await valueOn(
+            primary,
+            `(SELECT count(*) FROM mysql.user WHERE user = '${confirming}')`,
+          )) === "0",
+      );
+      await db.severalMonitors(primary);
+      expect(await account()).toBe(confirming);
+      expect(await appliersOn(db, [leaving])).toEqual(appliers);
+      for (const session of sessions) session.quit();
+      await db.until("it uses the shared account", async () => (await account()) === "paceline");
+      await db.write(primary, "later");
+      await db.until("it has every row", async () => (await keysOn(leaving)).length === 3);
+    });
+
     test("a crashed primary commits again although both appliers have failed", async () => {
       const db = new MysqlLab(engine);
       const primary = await db.start();

@@ -3,7 +3,7 @@ import { SqlSession } from "../../src/drivers/mysql/sql/mysql-sql-session.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { asRoot, openAsRoot, SOCKET, setAside } from "../drills/databases/drilled-mysql.ts";
 import { lacks } from "../support/prerequisites.ts";
-import { ENGINES, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
+import { ENGINES, MysqlLab, needsOf, probedAt, TEST_MS, valueOn } from "./mysql-lab.ts";
 import { blocksOf, follow, keepWriting, reasonsOn } from "./mysql-procedures.ts";
 import { succeed } from "./postgresql-lab.ts";
 
@@ -14,6 +14,8 @@ const LIVE = [
 ];
 /** The dump then looks like that of a server that has never been in this cluster. */
 const RENAME_ACCOUNTS = `sed -i "s/'paceline/'somebody/g" /mnt/backups/all.sql`;
+const STREAMS = `(SELECT group_concat(id ORDER BY id) FROM information_schema.processlist
+  WHERE command LIKE 'Binlog Dump%')`;
 
 /** Loads the dump while a client writes, and expects all of the client's rows on every node. */
 async function loadUnderWrites(db: MysqlLab, primary: LabNode): Promise<void> {
@@ -85,23 +87,21 @@ for (const engine of ENGINES) {
 }
 
 describe.skipIf(lacks(...needsOf("MariaDB")))("MariaDB", { timeout: TEST_MS }, () => {
-  test("leaves the tables alone that a slow dump has created but not filled", async () => {
+  test("changes no table and ends no stream while a slow dump has emptied the accounts", async () => {
     const db = new MysqlLab("MariaDB");
     const primary = await db.start();
     const session = await openAsRoot(primary);
-    const probedAt = () => valueOn(primary, "(SELECT written_at FROM paceline.probe)");
-    const first = await probedAt();
+    const streams = await valueOn(primary, STREAMS);
+    expect(streams).toMatch(/^\d+,\d+$/);
     await session.query("CREATE TABLE shop.accounts AS SELECT * FROM mysql.global_priv");
     await session.query("CREATE OR REPLACE TABLE mysql.gtid_slave_pos (unusable INT)");
     await session.query("TRUNCATE mysql.global_priv");
-    // Several monitors run on each node meanwhile.
-    await db.until("a test write follows", async () => (await probedAt()) !== first);
-    const second = await probedAt();
-    await db.until("another follows", async () => (await probedAt()) !== second);
+    await db.severalMonitors(primary);
     await session.query("INSERT INTO mysql.global_priv SELECT * FROM shop.accounts");
     await session.query("DROP TABLE paceline.probe");
     session.quit();
-    await db.until("the table returns", probedAt);
+    await db.until("the table returns", () => probedAt(primary));
+    expect(await valueOn(primary, STREAMS)).toBe(streams);
     await db.verify("filled");
     await db.healthy(primary);
     expect(db.nodes.flatMap(setAside)).toEqual([]);

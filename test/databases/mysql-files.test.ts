@@ -62,6 +62,23 @@ for (const engine of ENGINES) {
       fills.get(primary)!(false);
       await db.verify("freed");
     });
+
+    test("a primary whose tmpdir has no space warns, and keeps its role", async () => {
+      const db = new MysqlLab(engine);
+      const fills = new Map(db.nodes.map((node) => [node, addVolume(node)]));
+      for (const node of db.nodes) addOptions(node, `tmpdir = ${VOLUME}`);
+      const primary = await db.start();
+      const pid = db.serverPid(primary);
+      fills.get(primary)!(true);
+      expect((await reports(db, primary, "TEMPORARY_DISK_FULL")).text).toContain(VOLUME);
+      expect(await db.verify("full")).toBe(primary);
+      fills.get(primary)!(false);
+      await db.until(
+        "the warning ends",
+        async () => !(await findMessage(primary, "TEMPORARY_DISK_FULL")),
+      );
+      expect(db.serverPid(primary)).toBe(pid);
+    });
   });
 }
 

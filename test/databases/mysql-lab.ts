@@ -123,6 +123,17 @@ export class MysqlLab extends ReplicatedLab {
     await this.until("a commit waits", async () => (await valueOn(node, waiting)) === "1");
   }
 
+  /** Waits for two test writes of the primary, between which each node runs several monitors. */
+  async severalMonitors(primary: LabNode): Promise<void> {
+    for (const which of ["a", "another"]) {
+      const last = await probedAt(primary);
+      await this.until(
+        `${which} test write follows`,
+        async () => (await probedAt(primary)) !== last,
+      );
+    }
+  }
+
   /** Starts a server as an operator or the package's unit would. */
   async startByHand(node: LabNode, options = ""): Promise<void> {
     const program = this.engine === "MySQL" ? `${MYSQL_BIN}/mysqld` : "mariadbd";
@@ -183,4 +194,8 @@ export async function keysOn(node: LabNode): Promise<string[]> {
 
 export async function valueOn(node: LabNode, expression: string): Promise<string | undefined> {
   return (await tryAsRoot(node, [`SELECT ${expression} AS value`]))?.[0]?.["value"];
+}
+
+export function probedAt(node: LabNode): Promise<string | undefined> {
+  return valueOn(node, "(SELECT written_at FROM paceline.probe)");
 }
