@@ -407,6 +407,9 @@ describe.each([1, 2, 3, 4, 5])("seed %i", (seed) => {
       db.runFor(5_000);
       elect(db, db.primary!);
       db.runFor(15_000);
+      // The second member joins after a delay, and the model's monitors run by chance.
+      for (let seconds = 0; seconds < 15 && db.recorded.members.length < 2; seconds++)
+        db.runFor(1_000);
       expect(db.recorded.members).toContain(stray.disk!.label!.copy);
       stray.steps.markChecked("", 0);
       stray.steps.checkOrigin = () => ({ kind: "forked" });
