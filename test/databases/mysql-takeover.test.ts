@@ -1,11 +1,14 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
+import { makeOwnedDirectories } from "../drills/databases/drilled-database.ts";
 import { asRoot, SCHEMA } from "../drills/databases/drilled-mysql.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_4, setup } from "../support/released-build.ts";
-import { ENGINES, MysqlLab, needsOf, TEST_MS } from "./mysql-lab.ts";
+import { ENGINES, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
+import { reports } from "./mysql-messages.ts";
+import { addSecond, onSecond, PLACE, withWitness } from "./mysql-second-resource.ts";
 import { succeed } from "./postgresql-lab.ts";
 
 for (const engine of ENGINES)
@@ -63,3 +66,33 @@ for (const engine of ENGINES)
       });
     },
   );
+
+test.skipIf(lacks(...needsOf("MariaDB"), GIT_HISTORY))(
+  "the advised restart gives a second database its own binary log, which release 0.4 did not",
+  { timeout: TEST_MS },
+  async () => {
+    await setup();
+    const db = new MysqlLab("MariaDB", ["without-replica: wait"], withWitness);
+    const pair = db.nodes.slice(0, 2);
+    for (const node of pair) makeOwnedDirectories("mysql", node.host!.pathOf(PLACE));
+    for (const node of db.nodes) node.start(RELEASE_0_4.daemon);
+    await asRoot(await db.primary(pair), SCHEMA);
+    const primary = await db.verify("first", pair);
+    await addSecond(db);
+    await db.until("the second database accepts writes", async () =>
+      (await Promise.all(pair.map((node) => onSecond(node, "@@read_only")))).includes("0"),
+    );
+    await db.write(primary, "shared");
+    for (const node of db.nodes) {
+      await node.restart();
+      await formed(db.nodes);
+    }
+    const { remedy = "" } = await reports(db, primary, "FILE_OR_PORT_SHARED", "wiki-server");
+    await succeed(primary.paceline(...remedy.split(": paceline ")[1]!.split(" ")));
+    for (const node of pair)
+      expect(await onSecond(node, "@@log_bin_basename")).not.toBe(
+        await valueOn(node, "@@log_bin_basename"),
+      );
+    expect(await db.verify("separate", pair)).toBe(primary);
+  },
+);

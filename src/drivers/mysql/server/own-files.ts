@@ -19,7 +19,7 @@ import {
 } from "../host/other-resources.ts";
 import { askProgram, isWithin, type Options, OWN_BINLOG, pathsOf } from "../host/server-options.ts";
 import { guardedResource } from "./manual-start-guard.ts";
-import { claimsOf, copyPortClaims, describeConflict } from "./server-claims.ts";
+import { claimsOf, copyPortClaims, describeConflict, namesDirectory } from "./server-claims.ts";
 
 /** The replacements, by option. Their paths are relative to the data directory. */
 const OWN: Readonly<Record<string, Options>> = {
@@ -86,10 +86,6 @@ function isInside({ data }: MysqlHost, { value }: Claim): boolean {
 
 function hasRun(host: MysqlHost): boolean {
   return storedLabel(host)?.serverId !== undefined;
-}
-
-function namesDirectory(host: MysqlHost): boolean {
-  return Boolean(host.parameter("data_directory") || host.config);
 }
 
 /** The database that the usual option files describe, if it is another one and has not claimed its files itself. */

@@ -48,6 +48,10 @@ export function copyPortClaims(host: MysqlHost): Claim[] {
   return host.dialect.name === "MariaDB" ? [{ option: "copy-port", value }] : [];
 }
 
+export function namesDirectory(host: MysqlHost): boolean {
+  return Boolean(host.parameter("data_directory") || host.config);
+}
+
 /** Returns the reason, the text and the remedy. */
 export function describeConflict(
   host: MysqlHost,
@@ -55,10 +59,13 @@ export function describeConflict(
   rival: Neighbour,
 ): [Reason, string, string] {
   const name = databaseName(host);
+  // Only a resource that names its directory gives up a binary log. A restart of all its nodes at once would leave
+  // none with the GTIDs.
+  const later = namesDirectory(host) ? name : rival.name;
   const remedy = option.includes("-")
     ? `set another ${option} for ${name}`
     : option.startsWith("log_bin")
-      ? "restart the resource that was added later, which then gets a binary log of its own"
+      ? `give ${later} a binary log of its own: paceline resource restart ${later} --rolling`
       : `set another ${option} in the \`parameters\` of ${name}`;
   return ["FILE_OR_PORT_SHARED", `${option} ${value} also belongs to ${rival.name}`, remedy];
 }
