@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
@@ -57,6 +57,12 @@ describe.skipIf(lacks(CONTAINERS, NAMESPACES))(
       }
       await until("all is well", () => isWell(spare), 60_000);
     }, 240_000);
+    beforeEach(({ onTestFailed }) =>
+      onTestFailed(async () => {
+        const units = ["--unit=paceline*", "--unit=slow-stop", "--output=short-precise"];
+        for (const host of [active, spare]) console.error(await host.must("journalctl", ...units));
+      }),
+    );
     afterAll(async () => {
       for (const host of [active, spare]) await host.close();
       lab.close();
