@@ -6,7 +6,7 @@ import { asRoot, SCHEMA } from "../drills/databases/drilled-mysql.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_4, setup } from "../support/released-build.ts";
-import { ENGINES, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
+import { ENGINES, keysOn, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
 import { reports } from "./mysql-messages.ts";
 import { addSecond, onSecond, PLACE, withWitness } from "./mysql-second-resource.ts";
 import { succeed } from "./postgresql-lab.ts";
@@ -93,6 +93,12 @@ test.skipIf(lacks(...needsOf("MariaDB"), GIT_HISTORY))(
       expect(await onSecond(node, "@@log_bin_basename")).not.toBe(
         await valueOn(node, "@@log_bin_basename"),
       );
-    expect(await db.verify("separate", pair)).toBe(primary);
+    await db.write(primary, "separate");
+    for (const node of pair) {
+      await db.until(`${node.name} has the row`, async () =>
+        (await keysOn(node)).includes("separate"),
+      );
+      expect((await keysOn(node)).sort()).toEqual(["first", "separate", "shared"]);
+    }
   },
 );
