@@ -64,7 +64,7 @@ export class GraceLab extends IpmiLab {
   /** Causes every kind of interruption for each duration, and fails if any disturbs the cluster. */
   async ridesOut(durationsMs: readonly number[]): Promise<void> {
     const before = this.disturbances();
-    // The nodes take turns, because one that is silent too often is expelled.
+    // The nodes take turns, because one that is silent too often is expelled. Of three nodes, each gets two turns.
     let victim = await this.dc();
     for (const kind of [
       "node",
@@ -90,7 +90,7 @@ export class GraceLab extends IpmiLab {
           `${kind}, ${victim.name}, ${ms} ms: ${found}\n${logs}`,
         );
       }
-      victim = this.nodes[victim.index % this.nodes.length]!;
+      if (kind !== "all") victim = this.nodes[victim.index % this.nodes.length]!;
     }
   }
 }
