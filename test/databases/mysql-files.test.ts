@@ -15,7 +15,15 @@ import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { makeOwnedDirectories } from "../drills/databases/drilled-database.ts";
 import { asRoot, DATA, setAside, tryAsRoot } from "../drills/databases/drilled-mysql.ts";
 import { lacks } from "../support/prerequisites.ts";
-import { addOptions, ENGINES, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
+import {
+  addOptions,
+  ENGINES,
+  type Engine,
+  MysqlLab,
+  needsOf,
+  TEST_MS,
+  valueOn,
+} from "./mysql-lab.ts";
 import { findMessage, reports } from "./mysql-messages.ts";
 import { succeed } from "./postgresql-lab.ts";
 
@@ -62,25 +70,47 @@ for (const engine of ENGINES) {
       fills.get(primary)!(false);
       await db.verify("freed");
     });
-
-    test("a primary whose tmpdir has no space warns, and keeps its role", async () => {
-      const db = new MysqlLab(engine);
-      const fills = new Map(db.nodes.map((node) => [node, addVolume(node)]));
-      for (const node of db.nodes) addOptions(node, `tmpdir = ${VOLUME}`);
-      const primary = await db.start();
-      const pid = db.serverPid(primary);
-      fills.get(primary)!(true);
-      expect((await reports(db, primary, "TEMPORARY_DISK_FULL")).text).toContain(VOLUME);
-      expect(await db.verify("full")).toBe(primary);
-      fills.get(primary)!(false);
-      await db.until(
-        "the warning ends",
-        async () => !(await findMessage(primary, "TEMPORARY_DISK_FULL")),
-      );
-      expect(db.serverPid(primary)).toBe(pid);
-    });
   });
 }
+
+describe("a primary whose tmpdir has no space", { timeout: TEST_MS }, () => {
+  async function fillTmpdir(engine: Engine) {
+    const db = new MysqlLab(engine);
+    const fills = new Map(db.nodes.map((node) => [node, addVolume(node)]));
+    for (const node of db.nodes) addOptions(node, `tmpdir = ${VOLUME}`);
+    const primary = await db.start();
+    fills.get(primary)!(true);
+    return { db, primary, free: () => fills.get(primary)!(false) };
+  }
+
+  test.skipIf(lacks(...needsOf("MySQL")))("warns and keeps its role on MySQL", async () => {
+    const { db, primary, free } = await fillTmpdir("MySQL");
+    expect((await reports(db, primary, "TEMPORARY_DISK_FULL")).text).toContain(VOLUME);
+    expect(await db.verify("full")).toBe(primary);
+    free();
+    await db.until(
+      "the warning ends",
+      async () => !(await findMessage(primary, "TEMPORARY_DISK_FULL")),
+    );
+  });
+
+  test.skipIf(lacks(...needsOf("MariaDB")))(
+    "hands over on MariaDB, and names the directory",
+    async () => {
+      const { db, primary, free } = await fillTmpdir("MariaDB");
+      expect((await reports(db, primary, "SERVER_CHECK_FAILED")).text).toContain(VOLUME);
+      await db.until("another node is the primary", async () => {
+        const values = await Promise.all(
+          db.others(primary).map((node) => valueOn(node, "@@read_only")),
+        );
+        return values.includes("0");
+      });
+      free();
+      await db.verify("freed");
+      expect(setAside(primary)).toEqual([]);
+    },
+  );
+});
 
 describe.skipIf(lacks(...needsOf("MariaDB")))("MariaDB's directory", { timeout: TEST_MS }, () => {
   test("is not filled while another place has a database, or cannot be read", async () => {

@@ -8,7 +8,7 @@ import { configuredLog, type Options, pathsOf } from "../host/server-options.ts"
 export interface Volumes {
   /** Commits fail or wait while one of these is full. */
   readonly vital: readonly string[];
-  /** Only large statements fail without these, which is no reason to refuse a failover. */
+  /** Large statements fail without these. So do the queries of the monitor on MariaDB, which reports that itself. */
   readonly temporary: readonly string[];
   /** The server continues without these. */
   readonly logs: readonly string[];
