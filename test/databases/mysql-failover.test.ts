@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { relayFilesIn } from "../../src/drivers/mysql/replica/relay-events.ts";
+import { relayFilesIn } from "../../src/drivers/mysql/host/relay-events.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import {

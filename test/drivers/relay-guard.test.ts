@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { eventsOf } from "../../src/drivers/mysql/replica/relay-events.ts";
-import { guardRelayLog } from "../../src/drivers/mysql/replica/relay-guard.ts";
+import { eventsOf } from "../../src/drivers/mysql/host/relay-events.ts";
+import { guardRelayLog } from "../../src/drivers/mysql/server/relay-guard.ts";
 
 function event(type: number) {
   const bytes = Buffer.alloc(40);

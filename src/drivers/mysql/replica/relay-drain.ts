@@ -11,12 +11,12 @@ import { isOwnUser, SHARED_USER } from "../accounts/replication-accounts.ts";
 import { hasGtid, parseGtids } from "../gtids/mariadb-gtids.ts";
 import { isSubset } from "../gtids/mysql-gtids.ts";
 import { ownLabel } from "../host/mysql-copy-label.ts";
+import { relayFilesIn } from "../host/relay-events.ts";
 import { RELAY_LOG } from "../host/server-options.ts";
 import { endClientSessions, endSessions, listSessions } from "../server/client-sessions.ts";
 import type { LocalServer } from "../server/local-server.ts";
 import { literal } from "../sql/mysql-sql-session.ts";
 import { forgetReceived, noteRelayEnd } from "./received-history.ts";
-import { relayFilesIn } from "./relay-events.ts";
 import { findUnapplied } from "./relay-log.ts";
 import { type ReplicaStatus, readReplicaStatus } from "./replica-status.ts";
 

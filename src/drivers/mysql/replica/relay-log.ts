@@ -3,7 +3,7 @@
  * of the "Replication Protocol" pages of MariaDB's manual.
  */
 import type { Gtid } from "../gtids/mariadb-gtids.ts";
-import { eventsOf, HEADER_BYTES, type RelayEvent } from "./relay-events.ts";
+import { eventsOf, HEADER_BYTES, type RelayEvent } from "../host/relay-events.ts";
 
 export interface RelayPosition {
   readonly file: string;

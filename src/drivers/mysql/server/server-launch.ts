@@ -26,7 +26,6 @@ import {
   type ServerPaths,
 } from "../host/server-options.ts";
 import { requireSupported } from "../host/unsupported-options.ts";
-import { guardRelayLog } from "../replica/relay-guard.ts";
 import {
   durableVariables,
   replicaSide,
@@ -36,6 +35,7 @@ import {
 import type { Variables } from "../sql/sql-dialect.ts";
 import { guardManualStarts } from "./manual-start-guard.ts";
 import { claimFiles, noteBinlogOwner } from "./own-files.ts";
+import { guardRelayLog } from "./relay-guard.ts";
 import { noteVolumes } from "./server-volumes.ts";
 
 /** The settings of the last start. */

@@ -1,7 +1,7 @@
 /* The files of a relay log and their events, which MariaDB and MySQL frame in the same way. */
 import { closeSync, fstatSync, readSync } from "node:fs";
 import { openSync, readdirSync } from "../../common/as-owner.ts";
-import { RELAY_LOG } from "../host/server-options.ts";
+import { RELAY_LOG } from "./server-options.ts";
 
 export interface RelayEvent {
   readonly offset: number;

@@ -13,8 +13,8 @@ import {
   truncateSync,
   writeFileSync,
 } from "../../common/as-owner.ts";
+import { eventsOf, HEADER_BYTES, isEncrypted, MAGIC, relayFilesIn } from "../host/relay-events.ts";
 import { RELAY_LOG } from "../host/server-options.ts";
-import { eventsOf, HEADER_BYTES, isEncrypted, MAGIC, relayFilesIn } from "./relay-events.ts";
 
 const ROTATE = 4;
 /** Stop, rotate, format description, heartbeat and previous GTIDs. */
