@@ -101,10 +101,15 @@ async function otherPlaces(host: MysqlHost): Promise<string[]> {
   return [...new Set(places.map(canonical))].filter((each) => !taken.includes(each));
 }
 
+/** Whether the definition chooses the data directory, by itself or through an option file. */
+export function namesDirectory(host: MysqlHost): boolean {
+  return Boolean(host.parameter("data_directory") || host.config);
+}
+
 /** Says why no database may be created in the empty data directory. */
 export async function objectionToCreation(host: MysqlHost): Promise<AgentMessage | undefined> {
   // An operator who names a directory does not mean the package's unused database, or that of another resource.
-  const isNamed = Boolean(host.parameter("data_directory") || host.config);
+  const isNamed = namesDirectory(host);
   const counts = (place: string): boolean =>
     !isNamed || (hasUserData(place) && !entriesOf(place).some(({ name }) => name === LABEL_FILE));
   try {

@@ -9,7 +9,7 @@ import { readText } from "../../common/as-owner.ts";
 import { canonical } from "../../common/canonical-path.ts";
 import { LABEL_FILE, storedLabel } from "../host/mysql-copy-label.ts";
 import type { MysqlHost } from "../host/mysql-host.ts";
-import { hasUserData, holdsDatabase } from "../host/other-databases.ts";
+import { hasUserData, holdsDatabase, namesDirectory } from "../host/other-databases.ts";
 import {
   CLAIMS_FILE,
   type Claim,
@@ -19,7 +19,7 @@ import {
 } from "../host/other-resources.ts";
 import { askProgram, isWithin, type Options, OWN_BINLOG, pathsOf } from "../host/server-options.ts";
 import { guardedResource } from "./manual-start-guard.ts";
-import { claimsOf, copyPortClaims, describeConflict, namesDirectory } from "./server-claims.ts";
+import { claimsOf, copyPortClaims, describeConflict } from "./server-claims.ts";
 
 /** The replacements, by option. Their paths are relative to the data directory. */
 const OWN: Readonly<Record<string, Options>> = {

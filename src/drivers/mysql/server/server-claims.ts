@@ -4,6 +4,7 @@ import type { Reason } from "../../../model/agents/reasons/reasons.ts";
 import { canonical } from "../../common/canonical-path.ts";
 import { databaseName } from "../../common/database-addresses.ts";
 import type { MysqlHost } from "../host/mysql-host.ts";
+import { namesDirectory } from "../host/other-databases.ts";
 import type { Claim, Neighbour } from "../host/other-resources.ts";
 import { configuredLog, LOOPBACK, type Options, pathsOf } from "../host/server-options.ts";
 
@@ -46,10 +47,6 @@ export function claimsOf(data: string, options: Options): Claim[] {
 export function copyPortClaims(host: MysqlHost): Claim[] {
   const value = host.parameter("copy_port") ?? DEFAULT_COPY_PORT;
   return host.dialect.name === "MariaDB" ? [{ option: "copy-port", value }] : [];
-}
-
-export function namesDirectory(host: MysqlHost): boolean {
-  return Boolean(host.parameter("data_directory") || host.config);
 }
 
 /** Returns the reason, the text and the remedy. */
