@@ -42,7 +42,7 @@ export function reportPage(parts: readonly PartState[]): string {
   return `${blocks.join("\n\n")}\n`;
 }
 
-function resultsOf({ steps }: PartState): StepResult[] {
+export function resultsOf({ steps }: PartState): StepResult[] {
   return steps.flatMap(({ result }) => result ?? []);
 }
 

@@ -4,7 +4,13 @@ import { expect, onTestFinished, test } from "vitest";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { isComplete, reportPage } from "./release-report.ts";
 import { stateOf } from "./release-state.ts";
-import { appendResult, readResults, type StepResult } from "./step-results.ts";
+import {
+  appendResult,
+  readResults,
+  type StepResult,
+  withReported,
+  writeReported,
+} from "./step-results.ts";
 
 function result(changes: Partial<StepResult> = {}): StepResult {
   return {
@@ -78,4 +84,18 @@ test("results survive a line that an interruption has cut short", () => {
   appendFileSync(path, '{"part":"dri');
   appendResult(path, result({ step: "second" }));
   expect(readResults(path).map(({ step }) => step)).toEqual(["first", "second"]);
+});
+
+test("a run continues from the reported results of its own version, in the order of time", () => {
+  const scratch = scratchDirectory("paceline-results");
+  onTestFinished(scratch.remove);
+  const path = join(scratch.path, "reported.jsonl");
+  writeReported(path, "0.5.0", [result({ commit: EARLIER })]);
+  const stateWith = (local: StepResult[], version = "0.5.0") =>
+    state(withReported(local, path, version), [EARLIER]).state;
+  const failure = (endedAt: string) => result({ commit: EARLIER, hasPassed: false, endedAt });
+  expect(stateWith([])).toBe("passed");
+  expect(stateWith([], "0.6.0")).toBe("pending");
+  expect(stateWith([failure("2027-01-05T09:00:00Z")])).toBe("passed");
+  expect(stateWith([failure("2027-01-05T11:00:00Z")])).toBe("pending");
 });

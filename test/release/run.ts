@@ -8,11 +8,17 @@ import { spanText } from "../../src/core/span-text.ts";
 import { VERSION } from "../../src/core/version.ts";
 import { git, ROOT } from "../../src/tools/build/checkout.ts";
 import { type Part, releaseParts, stepsOf } from "./release-parts.ts";
-import { isComplete, type PartState, progressOf, reportPage } from "./release-report.ts";
+import { isComplete, type PartState, progressOf, reportPage, resultsOf } from "./release-report.ts";
 import { type StepState, stateOf, unexcusedNeeds } from "./release-state.ts";
-import { readResults } from "./step-results.ts";
+import { readResults, withReported, writeReported } from "./step-results.ts";
 import { resultsFile, runSteps } from "./step-runner.ts";
-import { isCheckedOut, REPORT_PAGE, testedCommit } from "./tested-commit.ts";
+import {
+  isCheckedOut,
+  REPORT_FILES,
+  REPORT_PAGE,
+  REPORTED_RESULTS,
+  testedCommit,
+} from "./tested-commit.ts";
 
 const USAGE = `usage: npm run release -- [--keep-earlier] [--results DIRECTORY] [--status | --report] [NAME...]
 
@@ -54,7 +60,8 @@ function requireUnchanged(): void {
 }
 
 function stateOfPart(part: Part): PartState {
-  const results = readResults(resultsFile(directory));
+  const local = readResults(resultsFile(directory));
+  const results = withReported(local, join(ROOT, REPORTED_RESULTS), VERSION);
   const evidence = { results, commit, accepts: (each: string) => ancestors.has(each) };
   return { ...part, steps: stepsOf(part).map((step) => stateOf(part.name, step, evidence)) };
 }
@@ -121,13 +128,18 @@ function showSummary(states: readonly PartState[]): void {
   }
 }
 
+function writeReport(states: readonly PartState[]): void {
+  writeFileSync(join(ROOT, REPORT_PAGE), reportPage(states));
+  writeReported(join(ROOT, REPORTED_RESULTS), VERSION, states.flatMap(resultsOf));
+}
+
 function buildRelease(): void {
   requireUnchanged();
   const run = (program: string, ...args: string[]) =>
     execFileSync(program, args, { cwd: ROOT, stdio: "inherit" });
   // The packages contain the report, and must be reproducible from the tag.
-  if (git("status", "--porcelain", REPORT_PAGE) !== "")
-    run("git", "commit", "--message", `Record the tests of release ${VERSION}`, REPORT_PAGE);
+  if (git("status", "--porcelain", ...REPORT_FILES) !== "")
+    run("git", "commit", "--message", `Record the tests of release ${VERSION}`, ...REPORT_FILES);
   run("npm", "run", "package", "--", "--all", "--tagged");
   console.log(`\nTo publish this release, compare the checksums of Node.js (see paceline help releasing), and run:
   git tag --sign --message "paceline ${VERSION}" v${VERSION} ${git("rev-parse", "HEAD")}
@@ -149,7 +161,7 @@ async function main(): Promise<number> {
   const states = parts.map(stateOfPart);
   showSummary(states);
   const isReleased = isRunning && isComplete(states);
-  if (values.report || isReleased) writeFileSync(join(ROOT, REPORT_PAGE), reportPage(states));
+  if (values.report || isReleased) writeReport(states);
   if (isReleased) buildRelease();
   else if (!isComplete(states)) console.log("\nThe release is not complete.");
   return isComplete(states) ? 0 : 1;

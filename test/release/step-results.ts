@@ -1,5 +1,5 @@
 /* The results of a release's steps. They are appended to one file, so that a run can resume after an interruption. */
-import { appendFileSync, existsSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 
 export interface StepResult {
   readonly part: string;
@@ -44,6 +44,22 @@ export function readResults(path: string): StepResult[] {
         return [];
       }
     });
+}
+
+export function writeReported(path: string, version: string, results: readonly StepResult[]): void {
+  writeFileSync(path, results.map((each) => `${JSON.stringify({ ...each, version })}\n`).join(""));
+}
+
+/** Adds the results of this version that a report has kept to the local ones. Oldest first. */
+export function withReported(
+  local: readonly StepResult[],
+  path: string,
+  version: string,
+): StepResult[] {
+  const reported = readResults(path).filter(
+    (each) => "version" in each && each.version === version,
+  );
+  return [...reported, ...local].sort((a, b) => Date.parse(a.endedAt) - Date.parse(b.endedAt));
 }
 
 export function sumCounts(results: readonly Pick<StepResult, "counts">[]): Record<string, number> {
