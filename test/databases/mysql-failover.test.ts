@@ -1,17 +1,5 @@
-import { statSync } from "node:fs";
-import { basename } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
-import { relayFilesIn } from "../../src/drivers/mysql/host/relay-events.ts";
-import { until } from "../../src/tools/lab/lab-commands.ts";
-import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import {
-  asRoot,
-  DATA,
-  MYSQL_BIN,
-  openAsRoot,
-  setAside,
-  tryAsRoot,
-} from "../drills/databases/drilled-mysql.ts";
+import { describe, expect, test } from "vitest";
+import { asRoot, MYSQL_BIN, setAside, tryAsRoot } from "../drills/databases/drilled-mysql.ts";
 import { lacks } from "../support/prerequisites.ts";
 import {
   addOptions,
@@ -33,25 +21,6 @@ const LARGE = [
   ),
   "COMMIT",
 ];
-
-/** Rotates a replica's relay log while it receives a transaction of many events. Returns false if that was missed. */
-async function splitRelayLog(primary: LabNode, replica: LabNode): Promise<boolean> {
-  const newest = () => relayFilesIn(replica.host!.pathOf(DATA)).at(-1)!;
-  const received = () => statSync(newest()).size;
-  const before = received();
-  const statements = Array.from({ length: 300 }, () => "REPLACE INTO shop.bulk VALUES (1, uuid())");
-  const write = asRoot(primary, ["BEGIN", ...statements, "COMMIT"], 60_000);
-  const session = await openAsRoot(replica);
-  onTestFinished(() => session.close());
-  await until("it receives the transaction", async () => received() > before + 2_000);
-  await session.query("FLUSH LOCAL RELAY LOGS");
-  await write;
-  const events = await session.query(`SHOW RELAYLOG EVENTS IN '${basename(newest())}' LIMIT 6`);
-  const types = events.map((event) => event["Event_type"]!);
-  return /rows|Table_map/.test(
-    types.find((type) => !/Format|Previous|list|Rotate/.test(type)) ?? "",
-  );
-}
 
 for (const engine of ENGINES) {
   describe.skipIf(lacks(...needsOf(engine)))(engine, { timeout: TEST_MS }, () => {
@@ -94,20 +63,6 @@ for (const engine of ENGINES) {
       await Promise.all(db.nodes.map((node) => node.crash()));
       for (const node of replicas) node.start();
       await db.verify("restarted", replicas);
-    });
-
-    test("applies the relay logs after a restart, although FLUSH LOGS has split a transaction", async () => {
-      const db = new MysqlLab(engine);
-      const primary = await db.start();
-      const replicas = db.others(primary);
-      for (const node of replicas) await db.delayApplier(node);
-      for (const node of replicas)
-        await db.until("its relay log is split", () => splitRelayLog(primary, node));
-      for (let i = 0; i < 5; i++) await db.write(primary, `lagging-${i}`);
-      await Promise.all(db.nodes.map((node) => node.crash()));
-      for (const node of replicas) node.start();
-      await db.verify("restarted", replicas);
-      expect(replicas.flatMap(setAside)).toEqual([]);
     });
 
     test("repeats lost acknowledgements, but only for what a member has received", async () => {

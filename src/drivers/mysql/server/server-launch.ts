@@ -48,6 +48,8 @@ export interface Launch extends ServerPaths {
 }
 
 const INIT_FILE = "init.sql";
+/** A start by hand must not open the agent's relay log, because it runs without `guardRelayLog`. */
+const MANUAL_RELAY_LOG = "paceline-manual-relay";
 const BINLOG_SECONDS = 7 * 86_400;
 /** Unless this is 0, MariaDB 11.4 keeps the binary logs of a server that has no replicas of its own. */
 export const PURGE_WITHOUT_REPLICAS = "slave_connections_needed_for_purge";
@@ -146,13 +148,17 @@ function newServerId(): number {
 }
 
 /** Every write is logged with a GTID, and nothing is replicated before the agent has read the relay log. */
-function loggingOptions({ dialect, data }: MysqlHost, { binlog }: ServerPaths): Variables {
+function loggingOptions(
+  { dialect, data }: MysqlHost,
+  { binlog }: ServerPaths,
+  relay: string,
+): Variables {
   return {
     log_bin: binlog,
     [dialect.term("log_replica_updates")]: 1,
     [dialect.term("skip_replica_start")]: 1,
-    relay_log: `${data}/${RELAY_LOG}`,
-    relay_log_index: `${data}/${RELAY_LOG}.index`,
+    relay_log: `${data}/${relay}`,
+    relay_log_index: `${data}/${relay}.index`,
     relay_log_recovery: 0,
     ...(dialect.name === "MySQL" && { gtid_mode: "ON", enforce_gtid_consistency: "ON" }),
   };
@@ -178,7 +184,7 @@ function pinnedOptions(host: MysqlHost, facts: Launch, options: Options, id: str
     report_user: id,
     skip_networking: 0,
     max_relay_log_size: "16M",
-    ...loggingOptions(host, facts),
+    ...loggingOptions(host, facts, RELAY_LOG),
     ...durableVariables(dialect),
     ...waitingVariables(dialect),
     ...standby,
@@ -225,7 +231,7 @@ function prepareMysql({ owner, data }: MysqlHost, pinned: Variables): string[] {
 /** Leaves the warning about a guard that is missing to the monitors. */
 export async function refreshGuard(host: MysqlHost, paths: ServerPaths): Promise<void> {
   const warning = await guardManualStarts(host, {
-    ...loggingOptions(host, paths),
+    ...loggingOptions(host, paths, MANUAL_RELAY_LOG),
     ...host.dialect.standbyVariables(newServerId()),
   });
   host.files.forget("guard-tried");
