@@ -104,6 +104,7 @@ test.for<
   ["applier", 1032, undefined, "REPLICATION_FAILED", false],
   ["applier", 1032, "", "REPLICA_DIFFERS", true],
   ["applier", 1146, "a.b", "REPLICA_DIFFERS", true],
+  ["applier", 13_124, "", "REPLICA_DIFFERS", true],
   ["applier", 1032, "a.b", "VOLATILE_TABLES", true],
 ])(
   "a failure of the %s with error %i and volatile tables %j is %s",

@@ -35,8 +35,8 @@ const OTHER_OBJECTS = [
   1007, 1008, 1049, 1050, 1051, 1054, 1060, 1061, 1091, 1146, 1304, 1305, 1359, 1360, 1396, 1677,
   13_146,
 ];
-/** The GTIDs are out of order, the primary has logged a gap, or an index or the relay log is damaged. */
-const OTHER_HISTORY = [1590, 1594, 1712, 1950, 13_119, 13_121];
+/** The GTIDs are out of order, the primary has logged a gap, or an index, the relay log or the position in it is damaged. */
+const OTHER_HISTORY = [1590, 1594, 1712, 1872, 1950, 13_119, 13_121, 13_124];
 
 /** The causes that leave the copy intact. */
 const OBSTACLES: readonly (readonly [errors: readonly number[], Reason, remedy: string])[] = [
