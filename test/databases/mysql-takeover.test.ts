@@ -68,7 +68,7 @@ for (const engine of ENGINES)
   );
 
 test.skipIf(lacks(...needsOf("MariaDB"), GIT_HISTORY))(
-  "the advised restart gives a second database its own binary log, which release 0.4 did not",
+  "the advised steps separate and repair the binary log that two databases shared under release 0.4",
   { timeout: TEST_MS },
   async () => {
     await setup();
@@ -88,7 +88,8 @@ test.skipIf(lacks(...needsOf("MariaDB"), GIT_HISTORY))(
       await formed(db.nodes);
     }
     const { remedy = "" } = await reports(db, primary, "FILE_OR_PORT_SHARED", "wiki-server");
-    await succeed(primary.paceline(...remedy.split(": paceline ")[1]!.split(" ")));
+    const [, command, repair] = /: paceline (.*); then run (.*) on each server of db/.exec(remedy)!;
+    await succeed(primary.paceline(...command!.split(" ")));
     for (const node of pair)
       expect(await onSecond(node, "@@log_bin_basename")).not.toBe(
         await valueOn(node, "@@log_bin_basename"),
@@ -99,6 +100,26 @@ test.skipIf(lacks(...needsOf("MariaDB"), GIT_HISTORY))(
         (await keysOn(node)).includes("separate"),
       );
       expect((await keysOn(node)).sort()).toEqual(["first", "separate", "shared"]);
+    }
+
+    // Without this, the first database's replica cannot reconnect, and its primary cannot send a copy.
+    for (const node of pair) await asRoot(node, [repair!]);
+    const successor = pair.find((node) => node !== primary)!;
+    await db.delayApplier(successor);
+    await db.write(primary, "last");
+    await primary.crash();
+    await db.problem(successor, "writes are refused until a replica");
+    primary.start();
+    await db.write(successor, "returned");
+    await succeed(successor.paceline("resource", "reinit", "db", primary.name, "--wait"));
+    await db.write(successor, "copied");
+    for (const node of pair) {
+      await db.until(`${node.name} has the row`, async () =>
+        (await keysOn(node)).includes("copied"),
+      );
+      expect((await keysOn(node)).sort().join(" ")).toBe(
+        "copied first last returned separate shared",
+      );
     }
   },
 );

@@ -58,11 +58,11 @@ export function describeConflict(
   const name = databaseName(host);
   // Only a resource that names its directory gives up a binary log. A restart of all its nodes at once would leave
   // none with the GTIDs.
-  const later = namesDirectory(host) ? name : rival.name;
+  const [later, earlier] = namesDirectory(host) ? [name, rival.name] : [rival.name, name];
   const remedy = option.includes("-")
     ? `set another ${option} for ${name}`
     : option.startsWith("log_bin")
-      ? `give ${later} a binary log of its own: paceline resource restart ${later} --rolling`
+      ? `give ${later} a binary log of its own: paceline resource restart ${later} --rolling; then run FLUSH LOCAL BINARY LOGS on each server of ${earlier}`
       : `set another ${option} in the \`parameters\` of ${name}`;
   return ["FILE_OR_PORT_SHARED", `${option} ${value} also belongs to ${rival.name}`, remedy];
 }
