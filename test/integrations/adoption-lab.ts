@@ -22,7 +22,7 @@ export class AdoptionLab {
   constructor(nodes: readonly string[]) {
     this.lab = new Lab({ nodes, definition: "" });
     this.hosts = this.lab.nodes.map(
-      ({ name, namespace }) => new BootedContainer(name, { namespace, isBare: true }),
+      ({ name, namespace }) => new BootedContainer(name, { namespace }),
     );
   }
 

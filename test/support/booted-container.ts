@@ -19,8 +19,6 @@ export interface ContainerOptions {
   readonly tree?: string;
   /** A network namespace; by default it gets one that leads nowhere. */
   readonly namespace?: string;
-  /** Disables the services that are enabled on this machine. */
-  readonly isBare?: boolean;
 }
 
 /**
@@ -65,10 +63,8 @@ export class BootedContainer {
     execFileSync("mount", ["-t", "overlay", "overlay", "-o", layers, this.root]);
     writeFileSync(join(this.root, "etc/hostname"), `${this.name}\n`);
     const enabled = join(this.root, "etc/systemd/system/multi-user.target.wants");
-    if (this.#options.isBare) rmSync(enabled, { recursive: true, force: true });
-    // The host has pcs for other tests. Its daemon sometimes hangs in its stop, which delays a poweroff by minutes.
-    for (const unit of ["pcsd.service", "pcsd-ruby.service"])
-      rmSync(join(enabled, unit), { force: true });
+    // This machine has the services of all other tests, among them a firewall that rejects heartbeats.
+    if (this.#options.tree === undefined) rmSync(enabled, { recursive: true, force: true });
   }
 
   async powerOn(): Promise<void> {
