@@ -1,4 +1,4 @@
-import type { Reporter, TestModule, Vitest } from "vitest/node";
+import type { Reporter, TestCase, TestModule, Vitest } from "vitest/node";
 import { lacksOf } from "../support/run-summary.ts";
 import { appendResult, type ResultContext, type StepResult } from "./step-results.ts";
 import { isCheckedOut } from "./tested-commit.ts";
@@ -25,6 +25,13 @@ export default class FileRecorder implements Reporter {
 
   onInit(vitest: Vitest): void {
     this.#vitest = vitest;
+  }
+
+  /** Vitest shows errors only at the end of a run, which may be hours away, or be interrupted. */
+  onTestCaseResult(test: TestCase): void {
+    if (this.#recording === undefined) return;
+    for (const { stack, message, diff = "" } of test.result().errors ?? [])
+      console.error(`error in "${test.fullName}": ${stack ?? message}\n${diff}`);
   }
 
   /** An error outside any test fails its file, or the next file to end if vitest does not know which it was. */
