@@ -45,7 +45,8 @@ function routerPorts(parts: NodeParts): RouterPorts {
     // An operator must be able to see both sides of a conflict.
     coordinator: () =>
       store.lost.conflicting.has(coordinatorOf(node) ?? "") ? undefined : coordinatorOf(node),
-    fencingLimit: () => fencingLimit(node, parts.fencing.agents),
+    fencingLimit: () =>
+      fencingLimit(node, parts.fencing.agents) + parts.fencing.manualTurns.longestWaitMs(),
     isEarlyFor: (request) => isEarlyFor(parts, request),
     refusal: (from, request) => staleSenderRefusal(node, parts.fencing, from, request),
     handle: (request, respond) => node.events.add("requests", { kind: "handle", request, respond }),

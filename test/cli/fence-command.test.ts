@@ -53,6 +53,13 @@ describe("fence", () => {
     expect([exit, err]).toEqual([0, expect.stringContaining("warning: fencing is off")]);
   });
 
+  test("says that it may wait on a node without quorum", async () => {
+    daemon.answers.fence = { ok: true, result: done };
+    daemon.status = report({ quorum: { ...report().quorum, quorate: false } });
+    expect((await run("fence reboot node2 --yes")).err).toContain("the command may wait");
+    expect((await run("fence test node2")).err).toBe("");
+  });
+
   test("does it with --yes and says how it went", async () => {
     daemon.answers.fence = { ok: true, result: done };
     const { exit, out } = await run("fence reboot node2 --yes");

@@ -262,6 +262,10 @@ const FENCING_OFF = `warning: fencing is off, so the cluster itself never fences
 → paceline property unset fencing-enabled
 `;
 
+const MAY_WAIT = `note: this node has no quorum, so the other side may be about to fence it
+  to keep both from losing power, the command may wait until about a minute after the split
+`;
+
 async function ask(
   context: CliContext,
   action: "off" | "on" | "reboot" | "confirm" | "status" | "test",
@@ -280,6 +284,8 @@ async function ask(
       author,
       ...(staysOff && { staysOff }),
     } as const;
+    const mayWait = !status.quorum.quorate && (action === "off" || action === "reboot");
+    if (mayWait && status.fencing.enabled) context.err(MAY_WAIT);
     const result = await client.request(request, { timeoutMs });
     const isMisleading =
       !status.fencing.enabled && action !== "confirm" && result.outcome !== "failed";

@@ -1,5 +1,5 @@
 import type { Instant, Millis } from "../../core/units.ts";
-import { isActing } from "../contracts/node-facts.ts";
+import { isActing, isQuorate } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import { isSpared } from "../grace/silences.ts";
 import { priorityDelay } from "../settings/fencing-priority.ts";
@@ -22,6 +22,7 @@ interface Command {
  * Delays `fence off` and `fence reboot` in a split of two nodes until this node's turn (`fencing-turns.ts`), because
  * the peer may be fencing this node. The node that is committed to go first need not wait for the grace period.
  * A daemon that started during the split cannot know the turns, and waits until the first one of its peer is over.
+ * So does a side that cannot win quorum by fencing, because the other side may have quorum, and then takes no turns.
  */
 export class ManualTurns {
   readonly #node: ThisNode;
@@ -37,6 +38,16 @@ export class ManualTurns {
 
   nextDeadline(): Instant | undefined {
     return this.#waiting.size === 0 ? undefined : this.#polledAt + POLL_MS;
+  }
+
+  /** How long a command may be held before its own time limit begins. */
+  longestWaitMs(): Millis {
+    const node = this.#node;
+    const targets = node.definition.nodes.filter(({ name }) => !node.members().has(name));
+    const waits = targets.map(
+      ({ name }) => RESTART_MS + node.graceMs + peersFirstTurnMs(node, name),
+    );
+    return Math.ceil(Math.max(0, ...waits));
   }
 
   submit(command: Command): void {
@@ -61,20 +72,29 @@ export class ManualTurns {
     const node = this.#node;
     if (!isInSplit(node, target) || priorityDelay(node.definition) === 0) return false;
     if (this.#turns.next(target) > node.now) return true;
-    if (isUnheardPeer(node, target)) {
-      const waitMs = RESTART_MS + node.graceMs + peersFirstTurnMs(node, target);
-      return node.now < (this.#startedAt ?? node.now) + waitMs;
-    }
-    return isSpared(node, node.silenceOf(target)) && committedTurn(node)?.position !== 0;
+    const waitMs = node.graceMs + peersFirstTurnMs(node, target);
+    if (isUnheard(node, target))
+      return node.now < (this.#startedAt ?? node.now) + RESTART_MS + waitMs;
+    const silence = node.silenceOf(target);
+    if (!needsDismissal(node, target))
+      return silence?.isOff === false && node.now < silence.since + waitMs;
+    return isSpared(node, silence) && committedTurn(node)?.position !== 0;
   }
 }
 
 function isInSplit(node: ThisNode, target: string): boolean {
-  if (!isActing(node)) return false;
-  return node.view?.quorum.needsDismissal.includes(target) === true || isUnheardPeer(node, target);
+  if (!isActing(node) || target === node.self) return false;
+  if (needsDismissal(node, target)) return true;
+  if (isUnheard(node, target) && pairOf(node)?.includes(target)) return true;
+  const { choices, fencing } = node.definition;
+  const mayBeFenced = choices.fencingEnabled && fencing.devices.length > 0 && !isQuorate(node);
+  return mayBeFenced && !node.members().has(target);
 }
 
-function isUnheardPeer(node: ThisNode, target: string): boolean {
-  if (target === node.self || node.incarnations.has(target)) return false;
-  return pairOf(node)?.includes(target) === true;
+function needsDismissal({ view }: ThisNode, target: string): boolean {
+  return view?.quorum.needsDismissal.includes(target) === true;
+}
+
+function isUnheard({ incarnations }: ThisNode, target: string): boolean {
+  return !incarnations.has(target);
 }

@@ -39,7 +39,7 @@ export function fencingReport(node: NodeFacts, fencing: Fencing): FencingReport 
     held: heldBackText({ holds, held: null }),
     ...(definition.fencing.devices.length === 0
       ? {}
-      : { limitMs: fencingLimit(node, fencing.agents) }),
+      : { limitMs: fencingLimit(node, fencing.agents) + fencing.manualTurns.longestWaitMs() }),
     ...(holds.length === 0 ? {} : { holds }),
     ...fencing.watchdog.report(),
   };
