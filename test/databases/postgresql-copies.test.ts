@@ -103,7 +103,7 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
       `install -D /bin/true /mnt${bin}/postgres`,
       "mount -t overlay -o lowerdir=/mnt/usr:/usr none /usr",
       "mount -t tmpfs none /usr/lib/postgresql",
-      `. ${ROOT}/agents/lib/postgresql-host`,
+      ...["lesser-user", "postgresql-host"].map((part) => `. ${ROOT}/agents/lib/${part}`),
       'locate && echo "$bin $data"',
     ];
     const found = execFileSync("unshare", ["--mount", "sh", "-ec", script.join("\n")], {

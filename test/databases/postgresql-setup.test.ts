@@ -93,9 +93,12 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
       for (const node of db.nodes) node.host!.mount(locales, "/usr/lib/locale");
       db.start();
       const [replica] = db.others(await db.verify("first"));
-      expect(await sql(replica, "show lc_messages")).toBe("de_DE.UTF-8");
-      expect(serverLog(replica)).toContain("Zeitleiste");
+      await db.until(
+        "the replica has the parameter",
+        async () => (await sql(replica, "show lc_messages")) === "de_DE.UTF-8",
+      );
       await replica.stop();
+      expect(serverLog(replica)).toContain("Datenbanksystem ist heruntergefahren");
       // The server refuses to start with a later timeline that has left its own before the last checkpoint.
       const wal = pathOn(replica, `${DATA}/pg_wal`);
       const history = `${readFileSync(`${wal}/00000002.history`, "utf8")}2\t0/1FFFFF0\n`;

@@ -39,6 +39,17 @@ export interface CommandStep {
 /** No step uses that many seeds. */
 const SEEDS_PER_STEP = 100_000;
 const ROUNDS = { rounds: /^(\d+) rounds, /gm };
+const TESTS = { tests: /^ +Tests +(\d+) passed/gm };
+
+/** CI runs these tests with the host's tools, which may be older. */
+const TOOL_TESTS = [
+  ...["test/agents/", "io/fence-agents", "netns/fencing-devices", "netns/balanc", "netns/drain"],
+  ...["netns/forwarding", "netns/own-firewall", "netns/imported-hosts", "netns/network-check"],
+  ...["netns/role-change", "netns/virtual-mac", "netns/web-servers", "netns/source-address"],
+  ...["netns/moved-from-keepalived", "io/nft-watch"],
+];
+const TOOLS =
+  "iputils-ping ndisc6 conntrack nginx haproxy curl perl keepalived pgbouncer ipmitool openipmi fence-agents resource-agents pacemaker-cli-utils libxml2-utils shellcheck";
 
 /** `firstSeed` comes from the commit, so no fix can have been tried on its seeds. */
 export function releaseParts(firstSeed: number): Part[] {
@@ -70,9 +81,7 @@ export function releaseParts(firstSeed: number): Part[] {
       name: "ci",
       platform: "containers with Debian 13 and 12",
       isPlain: true,
-      steps: [
-        { name: ".ci/run", line: "bash .ci/run", counts: { tests: /^ +Tests +(\d+) passed/gm } },
-      ],
+      steps: [{ name: ".ci/run", line: "bash .ci/run", counts: TESTS }],
     },
     {
       name: "workflows",
@@ -86,6 +95,17 @@ export function releaseParts(firstSeed: number): Part[] {
       ],
     },
     { name: "compatibility", platform: "every earlier release", tier: "all", files: compatibility },
+    {
+      name: "system-tools",
+      platform: "the network and fencing tools of Debian 13",
+      steps: [
+        {
+          name: "debian-13",
+          line: `PACKAGES='${TOOLS}' PACELINE_TIER=full test/roots/in-root.sh trixie node node_modules/vitest/vitest.mjs run ${TOOL_TESTS.join(" ")}`,
+          counts: TESTS,
+        },
+      ],
+    },
     {
       name: "campaign",
       platform: "the simulator",

@@ -73,7 +73,10 @@ async function runCommand(part: CommandPart, step: CommandStep, context: RunCont
   const hasFailed = existsSync(log) && FAILURE.test(readFileSync(log, "utf8"));
   if (!hasFailed) for (const path of [log, files]) rmSync(path, { force: true });
   const shared = { part: part.name, commit, host };
-  const env = { ...(!part.isPlain && programs), ...recordingOf({ path: files, ...shared }) };
+  const env = {
+    ...(!part.isPlain && { ...programs, PACELINE_SHARED: directory }),
+    ...recordingOf({ path: files, ...shared }),
+  };
   const startedAt = performance.now();
   const code = hasFailed ? 1 : await execute(step.line, env, log);
   if (code === undefined || !isCheckedOut(commit)) return;

@@ -2,7 +2,7 @@
 # Usage: in-root.sh SUITE COMMAND [ARGUMENT...]
 # Runs a command of this checkout on another release of Debian, such as trixie or testing, with that release's
 # database servers. Needs root and mmdebstrap. The checkout, /tmp and this Node.js are shared; all other changes are
-# discarded. PACKAGES names further packages.
+# discarded. PACKAGES names further packages, and PACELINE_SHARED a further directory to share.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -28,7 +28,7 @@ mount -t tmpfs -o mode=755 tmpfs "$root/run"
 mkdir "$root/run/lock"
 for folder in dev sys; do mount --rbind "/$folder" "$root/$folder"; done
 checkout=$PWD
-for folder in /tmp "$checkout"; do
+for folder in /tmp "$checkout" ${PACELINE_SHARED:+"$PACELINE_SHARED"}; do
 	mkdir -p "$root$folder"
 	mount --bind "$folder" "$root$folder"
 done

@@ -36,7 +36,10 @@ export class DaemonLink {
   }
 
   async #connect(): Promise<ControlClient> {
-    const client = await connectControl({ runDir: this.#runDir });
+    const client = await connectControl({
+      runDir: this.#runDir,
+      claim: { author: "agent", isAgent: true },
+    });
     this.#client = client;
     // The daemon closes idle connections, and may restart during a long action.
     void client.closed.then(() => this.#client === client && this.close());

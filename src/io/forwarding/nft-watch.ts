@@ -6,7 +6,7 @@ import { type HelperProcess, startHelper } from "../process/start-process.ts";
  * `nft monitor` does not notice that its reader is gone. A shell therefore kills it when standard
  * input closes, which happens when the daemon exits. nftables 1.1.3 rejects the documented filter `destroy`.
  */
-const WATCH = "nft monitor tables & exec >&- 2>&-; read -r _; kill $!";
+export const WATCH = "nft monitor tables & exec >&- 2>&-; read -r _; kill $!";
 
 const NAME = "nftables monitor";
 
