@@ -49,6 +49,9 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await blackhole("add");
     await sql(primary, "select pg_terminate_backend(pid, 2000) from pg_stat_replication");
     await db.write(primary, "alone");
+    await db.until("a monitor has seen that the primary is ahead", async () =>
+      (await primary.report())?.resources.some(({ replication }) => replication?.isAhead),
+    );
     expect((await primary.paceline("node", "standby", primary.name)).stderr).toContain(
       "NO_SUCCESSOR",
     );
