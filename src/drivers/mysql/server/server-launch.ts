@@ -48,7 +48,7 @@ export interface Launch extends ServerPaths {
 }
 
 const INIT_FILE = "init.sql";
-/** A start by hand must not open the agent's relay log, because it runs without `guardRelayLog`. */
+/** A start by hand must not open the agent's relay log, because it runs without `guardRelayLog`. `find_former_data` reads this name. */
 const MANUAL_RELAY_LOG = "paceline-manual-relay";
 const BINLOG_SECONDS = 7 * 86_400;
 /** Unless this is 0, MariaDB 11.4 keeps the binary logs of a server that has no replicas of its own. */
