@@ -123,7 +123,9 @@ export function sysctl(namespace: string, setting: string): void {
 function run(command: string[], env: NodeJS.ProcessEnv): ActionResult {
   const [program, ...args] = command;
   const done = spawnSync(program!, args, { env, encoding: "utf8", timeout: 20_000 });
-  return { rc: done.status ?? -1, stdout: done.stdout ?? "", stderr: done.stderr ?? "" };
+  // `ip` looks at all namespaces to name a veth's peer, and complains of one that another test is creating.
+  const stderr = (done.stderr ?? "").replaceAll("Error: Peer netns reference is invalid.\n", "");
+  return { rc: done.status ?? -1, stdout: done.stdout ?? "", stderr };
 }
 
 /** Waits for something that happens in the background. */
