@@ -110,7 +110,8 @@ export function releaseParts(firstSeed: number): Part[] {
       name: "campaign",
       platform: "the simulator",
       jobs: 2,
-      steps: [...campaign("faults", 10, 10_000), ...campaign("edits", 4, 2_500)],
+      // The steps are short, because an interruption loses those that run.
+      steps: [...campaign("edits", 10, 1_000), ...campaign("faults", 40, 2_500)],
     },
     {
       name: "safety",

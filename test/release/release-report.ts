@@ -34,7 +34,7 @@ export function reportPage(parts: readonly PartState[]): string {
     "# Test report of the release",
     `[\`npm run release\`](releasing.md) writes this page. ${verdict}`,
     ...(results.length === 0 ? [] : [`Date: ${period}. Host: ${hosts.join("; ")}.`]),
-    "A step is a test file or a command. The time is the sum of the steps' times, of which two may run at once. Each seed is the first of a step.",
+    "A step is a test file or a command. The time is the sum of the steps' times, of which two may run at once. A seed is the lowest that the part used on one commit.",
     table(["part", "steps", "commits", "platform", "counts", "seeds", "time"], parts.map(partRow)),
     ...failures(parts),
     ...skips(results),
@@ -56,9 +56,16 @@ function partRow(part: PartState): string[] {
     distinct(results.map(({ commit }) => commit.slice(0, 8))).join(", "),
     part.platform,
     counts.map(([unit, count]) => `${count.toLocaleString("en-US")} ${unit}`).join(", "),
-    distinct(results.flatMap(({ seed }) => seed ?? [])).join(", "),
+    lowestSeeds(results).join(", "),
     results.length === 0 ? "" : spanText(seconds * 1_000),
   ];
+}
+
+function lowestSeeds(results: readonly StepResult[]): number[] {
+  return distinct(results.map(({ commit }) => commit))
+    .map((commit) => results.flatMap((each) => (each.commit === commit ? (each.seed ?? []) : [])))
+    .filter((seeds) => seeds.length > 0)
+    .map((seeds) => Math.min(...seeds));
 }
 
 function failures(parts: readonly PartState[]): string[] {

@@ -70,6 +70,14 @@ test("the report has each part's commit, counts, seeds, time and skips", () => {
   expect(page).toContain("Every part has passed.");
 });
 
+test("the report gives one seed for each commit of a part", () => {
+  const earlier = result({ commit: EARLIER, seed: 30 });
+  const steps = [[result({ seed: 9 })], [result()], [earlier]].map((each) =>
+    state(each, [EARLIER]),
+  );
+  expect(reportPage([{ name: "drills", platform: "namespaces", steps }])).toContain("| 7, 30 |");
+});
+
 test("a pending step keeps the report from calling the commit a release", () => {
   const parts = [{ name: "drills", platform: "namespaces", steps: [state([result()]), state([])] }];
   expect(isComplete(parts)).toBe(false);
