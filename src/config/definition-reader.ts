@@ -231,7 +231,8 @@ function checkSections(context: LoadContext, sections: Sections, tree: ResourceS
   }
   for (const loop of findOrderLoops(tree.resources, sections.constraints)) {
     const message = `a loop in the order: ${loop.join(" before ")}`;
-    const hint = "none of them can start: remove one of these orders";
+    const hint =
+      "remove one of these orders: otherwise one is ignored, and the resources may restart each other";
     context.report.warning("ORDER_LOOP", fields.entry("constraints")?.keySpan, message, hint);
   }
 }
