@@ -52,10 +52,13 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await db.until("a monitor has seen that the primary is ahead", async () =>
       (await primary.report())?.resources.some(({ replication }) => replication?.isAhead),
     );
-    expect((await primary.paceline("node", "standby", primary.name)).stderr).toContain(
+    expect((await primary.paceline("node", "drain", primary.name)).stderr).toContain(
       "NO_SUCCESSOR",
     );
-    await succeed(primary.paceline("node", "standby", primary.name, "--force"));
+    expect(await primary.paceline("node", "standby", primary.name)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("db may have no primary until that node returns"),
+    });
     await db.problem(primary, "confirmed commits could be lost");
     await blackhole("del");
     await succeed(primary.paceline("node", "online", primary.name));
