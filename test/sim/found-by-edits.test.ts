@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ApplyReport, ControlRequest } from "../../src/model/reports/control.ts";
 import { changesView } from "../../src/views/explain/changes-view.ts";
-import { changeoverCluster, writer } from "./changeover-cluster.ts";
+import { changeoverCluster, STOP_MS, writer } from "./changeover-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
 import { asked, profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";
 
@@ -250,4 +250,29 @@ test("the remaining copy of a former clone restarts with its changed dependency"
   });
   apply({ resources: [writer("fs", "y"), ...rest] });
   expectInOrder(["ended stop db node1", "stop fs node1", "start fs node1", "start db node1"]);
+});
+
+test("a changed service stops before a former dependency that is not its neighbour", () => {
+  const others = dummies("fs", "ip");
+  const { apply, expectInOrder } = changeoverCluster({
+    resources: [...others, writer("db", "x"), "g: { group: [fs, ip, db] }"],
+  });
+  apply({ resources: [...others, writer("db", "y")], witness: "node1" });
+  expectInOrder(["ended stop db node1", "stop fs node1"]);
+});
+
+test("a start waits for the running probe of a removed resource, which could find it and be stopped", () => {
+  const { apply, cluster, events, expectInOrder } = changeoverCluster({
+    resources: [writer("db", "data")],
+  });
+  const { world } = cluster.hosts[0]!;
+  const { onRun } = world;
+  world.onRun = (command) => {
+    onRun(command);
+    if (command.resource === "renamed") world.latencyMin = STOP_MS;
+  };
+  apply({ resources: [writer("renamed", "data")] });
+  cluster.runUntil(() => events.includes("monitor renamed node1"), 60_000);
+  apply({ resources: [writer("db", "data")] });
+  expectInOrder(["ended monitor renamed node1", "start db node1"]);
 });

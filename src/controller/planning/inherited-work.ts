@@ -15,7 +15,7 @@ export interface ReportedOperation extends RunningOperation {
  * The operations that members run without an order from this DC: those of an earlier DC, of a side without quorum,
  * or of a node's own decision. Plans wait for them as for the DC's own.
  *
- * Probes are not tracked. The engine plans another probe, which the node runs after the first.
+ * Their probes are not tracked. The engine plans another probe, which the node runs after the first.
  */
 export class InheritedWork {
   #running: readonly ReportedOperation[] = [];
@@ -93,6 +93,6 @@ function isLatest(status: CollectedStatus, { node, resource, key }: RunningOpera
 
 function ownOperation({ key, action }: InFlightAction): RunningOperation[] {
   const { kind, operation, notify, node = "", recordedAs: resource = action.resource } = action;
-  if (kind !== "resource" || resource === undefined || operation === "monitor") return [];
+  if (kind !== "resource" || resource === undefined) return [];
   return [{ key, node, resource, operation, notify, isInherited: false }];
 }

@@ -1,4 +1,4 @@
-/** An operation that changes a resource, or a notification, that is under way on a member. */
+/** An operation or a notification that is under way on a member. */
 export interface RunningOperation {
   readonly key: string;
   readonly node: string;

@@ -72,20 +72,22 @@ export class FormerOrder {
   }
 
   /**
-   * The pairs of each copy and its nearest active neighbours, each in the order of their stops. Those of groups come
-   * first, so that they prevail if the orders formed a cycle.
+   * The pairs of each copy and its active neighbours, up to the next of these copies, each in the order of their stops.
+   * Those of groups come first, so that they prevail if the orders formed a cycle.
    */
   pairs(copies: readonly Copy[]): Pair[] {
     const { after } = readOrder(this.#origin.policy, () => "ignored");
-    const pairs = copies.flatMap((copy) => this.#pairsOf(copy));
+    const paired = new Set(copies);
+    const pairs = copies.flatMap((copy) => this.#pairsOf(copy, paired));
     const inGroups = pairs.filter(([first, next]) => reached(after, next.id).has(first.id));
     return [...new Set([...inGroups, ...pairs])];
   }
 
-  #pairsOf(copy: Copy): Pair[] {
-    const isElsewhere = (id: string): boolean =>
-      !this.#copies.get(id)?.some(({ node }) => node === copy.node);
-    const nearest = (links: Links): Copy[] => this.#copiesOf(reached(links, copy.id, isElsewhere));
+  /** Only a neighbour on the same node that has pairs of its own carries the order further. */
+  #pairsOf(copy: Copy, paired: ReadonlySet<Copy>): Pair[] {
+    const isPassed = (id: string): boolean =>
+      !this.#copies.get(id)?.some((each) => each.node === copy.node && paired.has(each));
+    const nearest = (links: Links): Copy[] => this.#copiesOf(reached(links, copy.id, isPassed));
     return [
       ...nearest(this.#any.after).map((each) => [each, copy] as const),
       ...nearest(this.#any.before).map((each) => [copy, each] as const),

@@ -1,6 +1,7 @@
 import type { RunningOperation } from "../../model/agents/running-operation.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
+import { topOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
 import { ROLE_TASKS, TaskOrder } from "./task-order.ts";
 
@@ -22,10 +23,11 @@ export function afterRunning(
   actions: readonly PlanAction[],
   running: readonly RunningOperation[],
 ): readonly PlanAction[] {
-  if (running.length === 0 || actions.length === 0) return actions;
+  const awaited = running.filter((each) => each.operation !== "monitor" || isRemoved(ws, each));
+  if (awaited.length === 0 || actions.length === 0) return actions;
   const order = new TaskOrder(ws.orderings);
   const keysByWork = new Map<string, string[]>();
-  for (const operation of running) {
+  for (const operation of awaited) {
     for (const work of new Set(workAfter(order, operation))) {
       if (!keysByWork.has(work)) keysByWork.set(work, []);
       keysByWork.get(work)!.push(operation.key);
@@ -37,7 +39,11 @@ export function afterRunning(
   });
 }
 
-/** Work is named `RESOURCE TASK NODE`, where `*` matches any task or node. */
+function isRemoved(ws: WorkingSet, { resource }: RunningOperation): boolean {
+  return (ws.byBaseId.get(resourceIdOf(resource)) ?? []).every((each) => topOf(each).found.orphan);
+}
+
+/** Work is named `RESOURCE TASK NODE`, where `*` matches any resource, task or node. */
 function workOf(action: PlanAction): string[] {
   const { kind, operation, notify, node, resource = "", recordedAs = resource } = action;
   if (operation === "do_shutdown") return [`* shutdown ${node}`];
@@ -46,12 +52,14 @@ function workOf(action: PlanAction): string[] {
   const tasks = STANDS_FOR[operation] ?? [notify?.replace(/^pre-/, "") ?? operation];
   return [
     `${recordedAs} * ${node}`,
-    ...tasks.flatMap((task) => [`${id} ${task} *`, `${id} ${task} ${node}`]),
+    ...tasks.flatMap((task) => [`${id} ${task} *`, `${id} ${task} ${node}`, `* ${task} ${node}`]),
   ];
 }
 
 function workAfter(order: TaskOrder, running: RunningOperation): string[] {
   const { resource, operation, notify, node, isInherited } = running;
+  // The probe of a removed resource could find its successor, which would then be stopped under the old name.
+  if (operation === "monitor") return [`* start ${node}`];
   const id = resourceIdOf(resource);
   const work = tasksOf(running)
     .flatMap((task) => order.after(id, task))
