@@ -92,6 +92,11 @@ export class Demands {
     return limits.reduce((sum, each) => sum + each, 0);
   }
 
+  membersBefore(resource: string): string[] {
+    const members = this.#draft.resources[parentOf(this.#draft, resource) ?? ""]?.group ?? [];
+    return members.slice(0, members.indexOf(resource));
+  }
+
   /** The resources that groups, clones and constraints connect with one of these. */
   tiedTo(resources: Iterable<string>): Set<string> {
     const draft = this.#draft;

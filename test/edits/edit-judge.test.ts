@@ -37,6 +37,11 @@ const STOP = { shown: [{ action: "stop", resource: "db", node: "a" }] };
 const RESTART = { shown: [{ action: "restart", resource: "db", from: "a", to: "a" }] };
 const CLONED = `${DB}, dbs: { clone: db, meta: { promotable: true } }`;
 const BOTH = `${DB}, ${writer("ip", "other")}`;
+const GROUP = `${BOTH}, g: { group: [ip, db] }`;
+const kept = (...names: string[]) => ({
+  shown: names.map((resource) => ({ action: "keep", resource, to: "a" })),
+  secondEditAt: 0,
+});
 
 test.each<[string, EditRound, string[]]>([
   ["an orderly rename", round(writer("new"), ["a stop db", "b start new"], STOP), []],
@@ -60,6 +65,9 @@ test.each<[string, EditRound, string[]]>([
     round(BOTH, ["a fail ip", "a stop db"]),
     ["unannounced stop"],
   ],
+  ["a stop in a loop of orders", round(DB, ["a stop db"], { looped: ["db"] }), []],
+  ["a stop of the later of two kept copies", round(GROUP, ["a stop db"], kept("ip", "db")), []],
+  ["a stop of the only kept copy", round(GROUP, ["a stop db"], kept("db")), ["unannounced stop"]],
   ["half a restart", round(DB, ["a stop db"], RESTART), ["missing start"]],
 ])("the judge's verdict on %s", (_, edited, expected) => {
   const judge = new EditJudge();

@@ -9,6 +9,8 @@ export interface EditRound {
   readonly definitions: readonly Demands[];
   readonly final: Demands;
   readonly shown: readonly SummaryRow[];
+  /** The resources whose orders contradict each other, according to the warnings that the operator was shown. */
+  readonly looped?: readonly string[];
   /** The time of a second edit, made while the first plan may still have been running. */
   readonly secondEditAt?: number | undefined;
   readonly hasFault: boolean;
@@ -75,17 +77,18 @@ export class EditJudge {
 
   /**
    * A plan assumes that its actions succeed and that blocks last. So it does not bind resources that are tied to a failed
-   * one, or to a blocked one, which makes up for earlier edits when a probe ends its block.
+   * one, or to a blocked one, which makes up for earlier edits when a probe ends its block. Nor does it bind a loop
+   * of orders, whose warning says that its resources may restart each other.
    */
   #departuresFromPlan(round: EditRound): string[] {
-    const { definitions, final, shown, events } = round;
+    const { definitions, final, shown, events, looped = [] } = round;
     if (events.some(({ kind }) => kind === "off")) return [];
     const failed = events
       .filter(({ kind }) => kind === "fail" || kind === "busy")
       .map(({ resource }) => resource);
     const excused = new Set(
       definitions.flatMap((each) => [
-        ...each.tiedTo([...failed, ...this.#blocked, ...each.withoutAgent]),
+        ...each.tiedTo([...failed, ...this.#blocked, ...looped, ...each.withoutAgent]),
       ]),
     );
     const stops = events
@@ -95,6 +98,7 @@ export class EditJudge {
       .filter(
         (event) => !shown.some((row) => announces(row, event)) && !undoesLateStart(event, round),
       )
+      .filter((event) => !followsRetainedCopy(event, round))
       .map((event) => `unannounced ${event.kind}: ${describe(event)}`);
     // A second edit may cancel the starts of the first.
     if (definitions.length > 1) return stops;
@@ -129,6 +133,22 @@ function undoesLateStart(stop: MachineEvent, { events, shown, secondEditAt }: Ed
     shown.some(
       ({ resource = "", to }) => resourceIdOf(resource) === stop.resource && to === stop.node,
     )
+  );
+}
+
+/** The manual says that `keep` does not hold for a later member of a multiply active group if a new plan is made. */
+function followsRetainedCopy(
+  stop: MachineEvent,
+  { shown, final, secondEditAt }: EditRound,
+): boolean {
+  const isKept = (name: string): boolean =>
+    shown.some(
+      ({ action, resource, to }) => action === "keep" && resource === name && to === stop.node,
+    );
+  return (
+    secondEditAt !== undefined &&
+    isKept(stop.resource) &&
+    final.membersBefore(stop.resource).some(isKept)
   );
 }
 

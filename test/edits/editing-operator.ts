@@ -43,6 +43,7 @@ export class EditingOperator {
   /** These describe the current round. */
   #definitions: Demands[] = [];
   #shown: SummaryRow[] = [];
+  #looped: string[] = [];
   #secondEditAt: number | undefined;
   #story: { at: number; text: string }[] = [];
 
@@ -142,6 +143,8 @@ export class EditingOperator {
       return false;
     }
     this.#shown.push(...report.changes);
+    for (const { code, message } of report.warnings)
+      if (code === "ORDER_LOOP") this.#looped.push(...message.split(": ")[1]!.split(" before "));
     const rows = report.changes.map((row) => JSON.stringify(row).replaceAll('"', ""));
     this.#tell(`plan shown: ${["", ...rows].join("\n") || "no resource is touched"}`);
     return true;
@@ -158,6 +161,7 @@ export class EditingOperator {
       definitions: this.#definitions.length > 0 ? this.#definitions : [final],
       final,
       shown: this.#shown,
+      looped: this.#looped,
       secondEditAt: this.#secondEditAt,
       hasFault,
       events,
@@ -170,6 +174,7 @@ export class EditingOperator {
     this.#versions.set(report!.definition!.version, text);
     this.#definitions = [];
     this.#shown = [];
+    this.#looped = [];
     this.#story = [];
   }
 
