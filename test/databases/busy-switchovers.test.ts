@@ -43,7 +43,7 @@ async function switchBehindLongStatement(
   await reported(db, primary, ({ longWrite }) => (longWrite?.seconds ?? 0) >= 20);
   const preview = await paceline("resource switchover db --dry-run");
   expect(preview.stderr).toContain(`would end a long write (ALTER of user ${statement.user}`);
-  expect(JSON.stringify(await primary.report())).not.toContain("secret");
+  expect(JSON.stringify(await primary.report())).not.toContain("confidential");
   releasePrimary!();
   await running;
 
@@ -103,7 +103,9 @@ test.skipIf(lacks(NAMESPACES, `${DEBIAN_PROGRAMS}/initdb`))(
       },
       run(node) {
         const child = psql(node);
-        child.stdin.end("/* secret */ alter table orders add note text default 'secret';\n");
+        child.stdin.end(
+          "/* confidential */ alter table orders add note text default 'confidential';\n",
+        );
         return once(child, "exit");
       },
     };
@@ -134,7 +136,8 @@ describe.each(ENGINES)("%s", (engine) => {
       const primary = await db.start();
       await asRoot(primary, ["CREATE TABLE shop.orders (id INT PRIMARY KEY)"]);
       await db.verify("second");
-      const alter = "/* secret */ ALTER TABLE shop.orders ADD note CHAR(9) DEFAULT 'secret'";
+      const alter =
+        "/* confidential */ ALTER TABLE shop.orders ADD note CHAR(9) DEFAULT 'confidential'";
       const statement: SlowStatement = {
         user: "root",
         lock: lockTable,
