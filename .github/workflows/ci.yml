@@ -12,7 +12,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests make namespaces, and overlays whose layers cannot be on the container's own overlay.
       options: --privileged --init --volume /tmp --volume /var/cache/paceline-tests --volume /lib/modules:/lib/modules:ro
     steps:

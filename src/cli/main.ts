@@ -5,11 +5,10 @@
  */
 {
   const { node } = process.versions;
-  const [major = 0, minor = 0] = node.split(".").map(Number);
-  if (major > 20 || (major === 20 && minor >= 12)) void import("./start-cli.ts");
+  if (Number.parseInt(node, 10) >= 26) void import("./start-cli.ts");
   else {
     const found = `this is ${node} (${process.execPath})`;
-    process.stderr.write(`paceline needs Node.js 20.12 or later, ${found}\n`);
+    process.stderr.write(`paceline needs Node.js 26 or later, ${found}\n`);
     process.exit(100);
   }
 }

@@ -7,19 +7,18 @@
  * reads only 127 characters of it (execve(2)).
  * - `--single-threaded-gc`, `--single-threaded`: each thread collects garbage and compiles by itself, so that the
  *   real-time messaging thread never waits for a helper thread of ordinary priority.
- * - `--no-opt`: turns off TurboFan, which can pause a thread for longer than a short heartbeat interval. Node.js 24
+ * - `--no-opt`: turns off TurboFan, which can pause a thread for longer than a short heartbeat interval. V8
  *   still optimizes with Maglev, which compiles much faster.
  * - `--v8-pool-size=1`: those helper threads are unused.
  * - `--max-semi-space-size=2`: saves 20 MB when planning a large cluster, at no cost in time.
  */
 {
   const { node } = process.versions;
-  const [major = 0, minor = 0] = node.split(".").map(Number);
-  if (major > 20 || (major === 20 && minor >= 12)) {
+  if (Number.parseInt(node, 10) >= 26) {
     void import("./start-daemon.ts");
   } else {
     const found = `this is ${node} (${process.execPath})`;
-    process.stderr.write(`pacelined needs Node.js 20.12 or later, ${found}\n`);
+    process.stderr.write(`pacelined needs Node.js 26 or later, ${found}\n`);
     process.exit(100);
   }
 }

@@ -25,7 +25,7 @@ export function hashedSlots(servers: readonly Weighted[], size = HASH_SLOTS): nu
     step: (textHash(`${id} skip`) % (size - 1)) + 1,
     credit: 0,
   }));
-  for (let filled = 0; filled < size; ) {
+  for (let filled = 0; filled < size;) {
     for (const [server, walk] of walks.entries()) {
       walk.credit += servers[server]!.weight / most;
       if (walk.credit < 1 || filled === size) continue;

@@ -21,13 +21,7 @@ import { launchStandby } from "./undecided-tail.ts";
 import { electionObstacle } from "./vote-count.ts";
 
 export type DatabaseAction =
-  | "start"
-  | "monitor"
-  | "promote"
-  | "demote"
-  | "pre-demote"
-  | "pre-promote"
-  | "post-promote";
+  "start" | "monitor" | "promote" | "demote" | "pre-demote" | "pre-promote" | "post-promote";
 
 export interface ActionResult {
   readonly code: number;

@@ -7,14 +7,7 @@ export type DataPhase = "empty" | "damaged" | "original" | "duplicate";
 
 /** Release 0.3 treats `forked` like any other copy that cannot vote. */
 export type Phase =
-  | DataPhase
-  | "forked"
-  | "down"
-  | "starting"
-  | "standby"
-  | "voted"
-  | "following"
-  | "primary";
+  DataPhase | "forked" | "down" | "starting" | "standby" | "voted" | "following" | "primary";
 
 /** A node's report to its peers, written `PHASE COPY PORT EPOCH POSITION [SUSPICION [BACKLOG [RECEIVED]]]`. */
 export interface PeerReport {

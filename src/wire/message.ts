@@ -86,10 +86,4 @@ export interface Acknowledgement {
 
 /** Everything that travels in frames. */
 export type WireMessage =
-  | Advert
-  | Ping
-  | Pong
-  | ProbeRequest
-  | ProbeAnswer
-  | Segment
-  | Acknowledgement;
+  Advert | Ping | Pong | ProbeRequest | ProbeAnswer | Segment | Acknowledgement;

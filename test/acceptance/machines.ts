@@ -19,7 +19,11 @@ const BRIDGE = "br0";
 
 /** Debian with systemd. `apt install` works offline for the packages that the tests ask for. */
 export function bareDebian(suite?: DebianSuite): string {
-  return debianRoot("systemd systemd-sysv", "iproute2 nginx ipmitool man-db git xz-utils", suite);
+  return debianRoot(
+    "systemd systemd-sysv",
+    "iproute2 libatomic1 nginx ipmitool man-db git xz-utils",
+    suite,
+  );
 }
 
 /** A container with systemd, as its administrator uses it. */

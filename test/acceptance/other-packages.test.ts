@@ -52,7 +52,7 @@ describe.skipIf(lacks(...needs))("paceline runs", { timeout: 300_000 }, () => {
     onTestFinished(() => room.close());
     const [machine] = room.machines as [Machine];
     await machine.boot();
-    await machine.shell(`apt-get install --yes iproute2 ${packages.join(" ")}`);
+    await machine.shell(`apt-get install --yes iproute2 libatomic1 ${packages.join(" ")}`);
     return machine;
   }
 

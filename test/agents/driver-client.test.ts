@@ -15,7 +15,6 @@ import { shellWord } from "../../src/core/shell-word.ts";
 import { identify, RuntimeFiles } from "../../src/drivers/common/runtime-files.ts";
 import { killGroup } from "../../src/io/process/process-group.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
-import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 
 const DRIVER = `import(${JSON.stringify(`${ROOT}/dist/drivers/common/agent-calls.js`)}).then(({ serveCalls }) =>
   serveCalls(async ({ action, args, env }) => {
@@ -101,27 +100,3 @@ test("a driver that keeps crashing fails the action with its error", async () =>
     stderr: "the agent's driver keeps exiting: Error: broken\n",
   });
 });
-
-test.each(["postgresql", "mysql", "redis"])(
-  "the %s agent and its driver name a Node.js that disables seteuid",
-  async (agent) => {
-    const { path, remove } = scratchDirectory("paceline-seteuid");
-    onTestFinished(remove);
-    // Debian 13's Node.js throws this error.
-    const refusal = "seteuid() disabled: io_uring may be enabled. See CVE-2024-22017.";
-    writeFileSync(`${path}/no.cjs`, `process.seteuid = () => { throw new Error("${refusal}"); };`);
-    const env = { ...process.env, NODE_OPTIONS: `--require ${path}/no.cjs`, HA_RSCTMP: path };
-    const failure = (file: string, word: string) =>
-      promisify(execFile)(file, [word], { env }).catch((error) => error);
-    const stderr = expect.stringMatching(
-      /node disables seteuid\(\), .*: install paceline's package/,
-    );
-    expect(await failure(`${ROOT}/agents/${agent}`, "validate-all")).toMatchObject({
-      code: 5,
-      stderr,
-    });
-    expect(
-      await failure(process.execPath, `${ROOT}/dist/bundle/${agent}-driver.cjs`),
-    ).toMatchObject({ stderr });
-  },
-);

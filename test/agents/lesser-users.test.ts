@@ -15,13 +15,13 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "v
 import { permittedPart } from "../../src/drivers/common/owned-directories.ts";
 import { identify } from "../../src/drivers/common/runtime-files.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
-import { lacks, ROOT_USER, SETEUID } from "../support/prerequisites.ts";
+import { lacks, ROOT_USER } from "../support/prerequisites.ts";
 import { Sandbox } from "./sandbox.ts";
 
 const USER = "daemon";
 const SECRET = "4711 only root may read this\n";
 
-describe.skipIf(lacks(ROOT_USER, SETEUID, "setpriv", "namei"))("a lesser user", () => {
+describe.skipIf(lacks(ROOT_USER, "setpriv", "namei"))("a lesser user", () => {
   let sandbox: Sandbox;
   /** The user's directory, root's directory, root's file, and the users that have run a planted program. */
   let [home, vault, victim, runs] = ["", "", "", ""];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   applyCommand,
@@ -226,8 +226,8 @@ const anyCommand: fc.Arbitrary<CibCommand> = fc.oneof(
 );
 
 describe("codec", () => {
-  test("a CIB survives encoding, and continues alike", () => {
-    fc.assert(
+  test("a CIB survives encoding, and continues alike", async () => {
+    await fc.assert(
       fc.property(fc.array(anyCommand, { maxLength: 30 }), anyCommand, (commands, next) => {
         const { cib } = run(commands);
         const decoded = decodeCib(encodeCib(cib));
@@ -239,9 +239,9 @@ describe("codec", () => {
     );
   });
 
-  test("any change of a byte is noticed or harmless", () => {
+  test("any change of a byte is noticed or harmless", async () => {
     const text = encodeCib(run([define("hello"), define("you")]).cib);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.length - 1), fc.constantFrom("x", "0", '"', " "), (at, char) => {
         const broken = text.slice(0, at) + char + text.slice(at + 1);
         const decoded = decodeCib(broken);

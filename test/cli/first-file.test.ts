@@ -30,11 +30,11 @@ function startedBy(node: string, file: string): { exit: number | undefined; said
 }
 
 describe.each(Object.entries(MANIFEST.bin))("the entry point of %s", (name, file) => {
-  test.each(["10.24.1", "18.20.8", "20.11.1"])("refuses to run on Node.js %s", (node) => {
+  test.each(["10.24.1", "20.19.2", "25.9.0"])("refuses to run on Node.js %s", (node) => {
     const { exit, said } = startedBy(node, file);
     expect(exit).toBe(100);
     const found = `this is ${node} (/usr/bin/node)`;
-    expect(said).toBe(`${name} needs Node.js 20.12 or later, ${found}\n`);
-    expect(MANIFEST.engines.node).toBe(">=20.12.0");
+    expect(said).toBe(`${name} needs Node.js 26 or later, ${found}\n`);
+    expect(MANIFEST.engines.node).toBe(">=26.0.0");
   });
 });

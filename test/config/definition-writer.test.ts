@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import { writeDefinition } from "../../src/config/write/definition-writer.ts";
@@ -112,8 +112,8 @@ resources:
     expect(text).toContain("properties:\n  no-quorum-policy: stop\n  fencing-enabled: true\n");
   });
 
-  test("any parameter survives", () => {
-    fc.assert(
+  test("any parameter survives", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "grapheme", maxLength: 40 }), (value) => {
         const { policy } = load(
           "cluster: c\nnodes: { a: 10.0.0.1 }\nresources: { r: { agent: ocf:x:y, params: { p: 1 } } }\n",

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { diffDefinitions } from "../../src/config/diff/diff-definitions.ts";
 import { decodeDefinition, loadDefinition } from "../../src/config/load-definition.ts";
@@ -100,20 +100,21 @@ const tree = fc.letrec((tie) => ({
 }));
 
 describe("the loader", () => {
-  test("handles arbitrary text", () => {
-    fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), expectSaneAnswer));
+  test("handles arbitrary text", async () => {
+    await fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 300 }), expectSaneAnswer));
   });
 
-  test("handles arbitrary trees", () => {
-    fc.assert(
+  test("handles arbitrary trees", async () => {
+    const required = { cluster: "c", nodes: { a: "10.0.0.1" } };
+    await fc.assert(
       fc.property(tree.map, (map) => {
-        expectSaneAnswer(JSON.stringify({ cluster: "c", nodes: { a: "10.0.0.1" }, ...map }));
+        expectSaneAnswer(JSON.stringify({ ...required, ...map }));
       }),
       { numRuns: 120 },
     );
   });
 
-  test("handles the examples with pieces removed, doubled or replaced", () => {
+  test("handles the examples with pieces removed, doubled or replaced", async () => {
     const piece = fc.oneof(
       WORDS,
       fc.constantFrom(
@@ -139,7 +140,7 @@ describe("the loader", () => {
     );
     const edit = fc.tuple(fc.double({ min: 0, max: 1, noNaN: true }), fc.nat({ max: 12 }), piece);
     const edits = fc.array(edit, { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...EXAMPLES), edits, (example, changes) => {
         let text = example;
         for (const [place, length, inserted] of changes) {
@@ -152,7 +153,7 @@ describe("the loader", () => {
     );
   });
 
-  test("handles arbitrary rules", () => {
+  test("handles arbitrary rules", async () => {
     const words = fc.constantFrom(
       "ping",
       "lt",
@@ -179,7 +180,7 @@ describe("the loader", () => {
       "param(x)",
       "constructor",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(words, { maxLength: 9 }), (parts) => {
         const rule = JSON.stringify(parts.join(" "));
         const constraint = `{ resource: a, score: 1, rule: ${rule} }`;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { patchDefinition, readPlain } from "../../src/config/edit/patch-definition.ts";
 import type { Plain, PlainMap } from "../../src/config/write/flow-text.ts";
@@ -61,14 +61,14 @@ function collections(value: Plain): (Plain[] | PlainMap)[] {
   return typeof value === "string" ? [] : [value, ...Object.values(value).flatMap(collections)];
 }
 
-test("any value can be set, added or removed in any layout", () => {
+test("any value can be set, added or removed in any layout", async () => {
   const text = fc.oneof(
     fc.string(),
     fc.constantFrom("null", "a: b", "x #y", "a\nb", "-", "fd00::", "---"),
   );
   const value = fc.oneof(text, fc.array(text, { maxLength: 2 }), fc.record({ key: text }));
   const verb = fc.constantFrom("set", "add", "remove");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.nat(), verb, value, (place, item, how, added) => {
       const wanted = readPlain(LAYOUTS)!;
       const all = collections(wanted);

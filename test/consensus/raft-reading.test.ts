@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { entryKey, loadRaftState, parseRaftMessage } from "../../src/consensus/raft-codec.ts";
 import { Bench, EMPTY, optionsOf } from "./raft-bench.ts";
@@ -25,7 +25,7 @@ describe("reading", () => {
     expect(loaded).toEqual({ ok: true, state: EMPTY });
   });
 
-  test("anything at all as a message is refused or harmless", () => {
+  test("anything at all as a message is refused or harmless", async () => {
     const message = fc.record(
       {
         kind: fc.constantFrom(
@@ -62,7 +62,7 @@ describe("reading", () => {
       },
       { requiredKeys: ["kind", "term", "founding"] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom("a", "c", "zz"), message), { maxLength: 20 }),
         (all) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   ABSENT_VOTES,
@@ -49,8 +49,8 @@ function overlap(from: VoterSet, to: VoterSet): boolean {
 }
 
 describe("steps", () => {
-  test("a safe step keeps every two quorums overlapping, by brute force", () => {
-    fc.assert(
+  test("a safe step keeps every two quorums overlapping, by brute force", async () => {
+    await fc.assert(
       fc.property(voterSet, voterSet, (from, to) => {
         fc.pre(isSafeStep(from, to));
         expect(overlap(from, to)).toBe(true);
@@ -59,12 +59,12 @@ describe("steps", () => {
     );
   });
 
-  test("small changes, where it matters most", () => {
+  test("small changes, where it matters most", async () => {
     const change = fc.record({
       name: fc.constantFrom(...NAMES),
       by: fc.integer({ min: -3, max: 3 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(voterSet, change, (from, { name, by }) => {
         const before = from.find((v) => v.name === name) ?? { name, weight: 0, disk: "" };
         const to = sortVoters([
@@ -87,8 +87,8 @@ describe("steps", () => {
     expect(isSafeStep(set({ a: 2, b: 2 }), set({ a: 2 }))).toBe(true);
   });
 
-  test("steps lead from any set to any wanted one, each safe, and end", () => {
-    fc.assert(
+  test("steps lead from any set to any wanted one, each safe, and end", async () => {
+    await fc.assert(
       fc.property(voterSet, voterSet, fc.subarray(NAMES), (from, wanted, alive) => {
         let current = from;
         for (let i = 0; i < 100; i++) {

@@ -125,7 +125,7 @@ class Host {
   /** Lets time pass, stepping whenever something is due. */
   after(ms: number): this {
     const end = this.#now + ms;
-    for (let due = this.#watch.nextDeadline(); due !== undefined && due <= end; ) {
+    for (let due = this.#watch.nextDeadline(); due !== undefined && due <= end;) {
       this.#now = Math.max(due, this.#now);
       this.#look();
       due = this.#watch.nextDeadline();

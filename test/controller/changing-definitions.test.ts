@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AgentCommand } from "../../src/model/agents/operation.ts";
 import { NodePair } from "./node-pair.ts";
@@ -85,7 +85,7 @@ const steps = fc.record({
   pauseMs: fc.constantFrom(20, 300, 3_000, 12_000),
 });
 
-test("whatever was changed while agents failed: once they work, just what is defined runs", () => {
+test("whatever was changed while agents failed: once they work, just what is defined runs", async () => {
   const property = fc.property(definitions, fc.array(steps, { maxLength: 6 }), (first, changes) => {
     const world = new World(textOf(first));
     world.pair.runFor(3_000, 50);
@@ -103,5 +103,5 @@ test("whatever was changed while agents failed: once they work, just what is def
     world.pair.runFor(75_000, 100);
     expect(world.things().sort()).toEqual(thingsOf(last).sort());
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 }, 120_000);

@@ -55,7 +55,7 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap"))("MariaDB's packages", { timeout
 
   beforeAll(async () => {
     const tree = debianRoot(
-      ["systemd systemd-sysv iproute2", ...PACKAGES].join(" "),
+      ["systemd systemd-sysv iproute2 libatomic1", ...PACKAGES].join(" "),
       "",
       "bookworm",
     );

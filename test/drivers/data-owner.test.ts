@@ -4,9 +4,6 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { DataOwner } from "../../src/drivers/common/data-owner.ts";
 import { stampOf } from "../../src/drivers/common/file-stamp.ts";
-import { lacks, SETEUID } from "../support/prerequisites.ts";
-
-const testAsOwner = test.skipIf(lacks(SETEUID));
 
 function setUp() {
   const directory = mkdtempSync(join(tmpdir(), "paceline-owner-"));
@@ -17,14 +14,14 @@ function setUp() {
   return { directory, path, owner: new DataOwner(account, {}, () => undefined) };
 }
 
-testAsOwner("an edit returns the stamp that allows the next one", () => {
+test("an edit returns the stamp that allows the next one", () => {
   const { path, owner } = setUp();
   const stamp = owner.edit(path, (text) => `${text} one`);
   owner.edit(path, (text) => `${text} two`, stamp);
   expect(readFileSync(path, "utf8")).toBe("old one two\n");
 });
 
-testAsOwner("create keeps a file that exists", () => {
+test("create keeps a file that exists", () => {
   const { path, owner } = setUp();
   for (const each of [path, `${path}2`]) owner.create(each, "default");
   expect([path, `${path}2`].map((each) => readFileSync(each, "utf8"))).toEqual([
@@ -33,19 +30,16 @@ testAsOwner("create keeps a file that exists", () => {
   ]);
 });
 
-testAsOwner.each(["before", "during"])(
-  "an edit keeps what another program writes %s it",
-  (when) => {
-    const { directory, path, owner } = setUp();
-    const stamp = stampOf(path);
-    const deploy = () => writeFileSync(path, "deployed\n");
-    if (when === "before") deploy();
-    const change = (text: string) => {
-      if (when === "during") deploy();
-      return `${text} ours`;
-    };
-    expect(owner.edit(path, change, stamp)).toBeUndefined();
-    expect(readFileSync(path, "utf8")).toBe("deployed\n");
-    expect(readdirSync(directory)).toEqual(["conf"]);
-  },
-);
+test.each(["before", "during"])("an edit keeps what another program writes %s it", (when) => {
+  const { directory, path, owner } = setUp();
+  const stamp = stampOf(path);
+  const deploy = () => writeFileSync(path, "deployed\n");
+  if (when === "before") deploy();
+  const change = (text: string) => {
+    if (when === "during") deploy();
+    return `${text} ours`;
+  };
+  expect(owner.edit(path, change, stamp)).toBeUndefined();
+  expect(readFileSync(path, "utf8")).toBe("deployed\n");
+  expect(readdirSync(directory)).toEqual(["conf"]);
+});

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type Behaviour,
@@ -218,17 +218,18 @@ describe("levels", () => {
   });
 });
 
-test("whatever devices do: one answer per request, in bounded time, and ok only if all is off", () => {
+test("whatever devices do: one answer per request, in bounded time, and ok only if all is off", async () => {
   const answer = fc.record({
     after: fc.integer({ min: 0, max: 40_000 }),
     ok: fc.boolean(),
     power: fc.constantFrom("on" as const, "off" as const, undefined),
     honest: fc.boolean(),
   });
-  fc.assert(
-    fc.property(fc.infiniteStream(answer), fc.integer({ min: 1, max: 3 }), (stream, requests) => {
+  const answers = fc.iterator(answer, { minLength: Number.POSITIVE_INFINITY });
+  await fc.assert(
+    fc.property(answers, fc.integer({ min: 1, max: 3 }), (stream, requests) => {
       const moody: Behaviour = (command, lab) => {
-        const next = stream.next().value;
+        const next = stream.next().value!;
         if (next.honest) {
           const answer = honest(command, lab);
           return answer === "silent" ? answer : { ...answer, after: next.after };

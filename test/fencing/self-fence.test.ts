@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SelfFence, type SelfFenceInput } from "../../src/fencing/self-fence.ts";
 import {
@@ -93,10 +93,10 @@ describe("who feeds the watchdog", () => {
 });
 
 describe("the wait of the others", () => {
-  test("is longer than noticing and firing take, clocks that differ included", () => {
+  test("is longer than noticing and firing take, clocks that differ included", async () => {
     const intervals = fc.integer({ min: 10, max: 10_000 });
     const waits = fc.integer({ min: 0, max: 300_000 });
-    fc.assert(
+    await fc.assert(
       fc.property(intervals, waits, (interval, wait) => {
         const times = watchdogTimes(wait, interval);
         expect(times === undefined).toBe(wait < leastWatchdogWait(interval));

@@ -77,7 +77,7 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", "ansible-playbook"))(
   () => {
     beforeAll(async () => {
       lab = new Lab({ nodes: ["node1", "node2"], definition: "" });
-      const tree = debianRoot("systemd systemd-sysv dbus iproute2 procps python3");
+      const tree = debianRoot("systemd systemd-sysv dbus iproute2 libatomic1 procps python3");
       variables["paceline_package"] = builtPackage("deb", lab.directory);
       machines = lab.nodes.map(
         ({ name, namespace }) => new BootedContainer(name, { tree, namespace }),

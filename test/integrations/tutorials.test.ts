@@ -11,7 +11,8 @@ import { FollowedPage, type Terminals } from "../support/followed-page.ts";
 import { IPMI_PASSWORD, IpmiSim } from "../support/ipmi-sim.ts";
 import { CONTAINERS, IPMI, lacks } from "../support/prerequisites.ts";
 
-const PACKAGES = "iproute2 nginx ipmitool postgresql mariadb-server mariadb-backup redis-server";
+const PACKAGES =
+  "iproute2 libatomic1 nginx ipmitool postgresql mariadb-server mariadb-backup redis-server";
 const REPLICAS = ["node2", "node3"];
 
 describe.skipIf(lacks(CONTAINERS, "mmdebstrap", IPMI))(

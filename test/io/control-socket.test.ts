@@ -40,15 +40,6 @@ async function start(options: Partial<ControlServerOptions> = {}): Promise<Contr
   return server;
 }
 
-/** Promise.withResolvers, which Node 20 lacks. */
-function withResolvers<T>() {
-  let resolve!: (value: T) => void;
-  const promise = new Promise<T>((done) => {
-    resolve = done;
-  });
-  return { promise, resolve };
-}
-
 async function failure(attempt: Promise<unknown>): Promise<ControlError> {
   const error = await attempt.then(
     () => undefined,
@@ -154,7 +145,7 @@ describe("a client is told what to do", () => {
   });
 
   test("when the daemon goes away before it answers", async () => {
-    const started = withResolvers<void>();
+    const started = Promise.withResolvers<void>();
     const { close } = await start({
       handler: () => {
         started.resolve();
@@ -212,7 +203,7 @@ describe("a client is told what to do", () => {
 describe("many clients and answers", () => {
   test("answers reach whoever asked, in any order", async () => {
     const gates = new Map<string, () => void>();
-    const bothThere = withResolvers<void>();
+    const bothThere = Promise.withResolvers<void>();
     await start({
       handler: (request) =>
         new Promise((resolve) => {
@@ -246,7 +237,7 @@ describe("many clients and answers", () => {
   test("events go to subscribers only", async () => {
     const { publish } = await start();
     const [watcher, other] = [await connectControl({ runDir }), await connectControl({ runDir })];
-    const got = withResolvers<ControlEvent>();
+    const got = Promise.withResolvers<ControlEvent>();
     await watcher.subscribe(got.resolve);
     publish({ kind: "status-changed" });
     expect(await got.promise).toEqual({ kind: "status-changed" });
@@ -314,7 +305,7 @@ describe("hostile clients", () => {
   });
 
   test("one that never reads is thrown out, others go on", async () => {
-    const thrownOut = withResolvers<string>();
+    const thrownOut = Promise.withResolvers<string>();
     const big = "x".repeat(200_000);
     const { path } = await start({
       limits: { unreadBytes: 1_000_000 },

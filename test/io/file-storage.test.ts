@@ -12,7 +12,7 @@ import {
 } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { FileStorage, type FileStorageOptions } from "../../src/io/storage/file-storage.ts";
 import {
@@ -106,7 +106,7 @@ describe("keeping", () => {
       bytes: fc.option(fc.uint8Array({ maxLength: 40 }), { nil: undefined }),
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.array(write, { maxLength: 5 }), { maxLength: 12 }),
         async (batches) => {
           await rm(directory, { recursive: true, force: true });
@@ -239,10 +239,10 @@ describe("damage", () => {
     expect(result.diagnostics[0]?.message).toContain("damaged-2");
   });
 
-  test("no cut and no flipped byte is ever read as something else", () => {
+  test("no cut and no flipped byte is ever read as something else", async () => {
     const { file, ends } = journal();
     const valid = ["one", "two", "three", undefined];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(ends[2]! - 1), fc.integer({ min: 1, max: 255 }), (at, mask) => {
         const spoilt = Buffer.from(file);
         spoilt[at] = spoilt[at]! ^ mask;

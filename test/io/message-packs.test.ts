@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { deflateRawSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MessagePacker } from "../../src/io/transport/message-packer.ts";
 import { MAX_PACK_BYTES, packed, unpacked } from "../../src/io/transport/message-packs.ts";
@@ -11,8 +11,8 @@ const bytes = (value: unknown) => Buffer.from(JSON.stringify(value));
 const values = (payloads: readonly Uint8Array[]) =>
   payloads.flatMap(unpacked).map((payload) => JSON.parse(Buffer.from(payload).toString()));
 
-test("any messages arrive as they were, in their order", () => {
-  fc.assert(
+test("any messages arrive as they were, in their order", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string({ maxLength: 3_000, size: "max" })), (texts) => {
       expect(values(packed(texts.map(bytes)))).toEqual(texts);
     }),

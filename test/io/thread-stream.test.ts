@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { ThreadReader, ThreadWriter, threadMemory } from "../../src/io/runtime/thread-stream.ts";
 
@@ -8,7 +8,7 @@ test("messages arrive whole and in their order, also those larger than the memor
     maxLength: 9,
   });
   await fc.assert(
-    fc.asyncProperty(sizes, async (lengths) => {
+    fc.property(sizes, async (lengths) => {
       const memory = threadMemory();
       let rings = 0;
       const writer = new ThreadWriter(memory, () => rings++);

@@ -109,7 +109,7 @@ class Trial {
 
   pass(ms: number): void {
     const until = this.#now + ms;
-    for (let next = this.#manager.nextDeadline(); next !== undefined && next <= until; ) {
+    for (let next = this.#manager.nextDeadline(); next !== undefined && next <= until;) {
       expect(next).toBeGreaterThanOrEqual(this.#now);
       this.#now = next;
       this.step({ kind: "tick" });
@@ -158,8 +158,8 @@ class Trial {
   }
 }
 
-test("runs one operation per instance at a time, answers every request, misses no deadline", () => {
-  fc.assert(
+test("runs one operation per instance at a time, answers every request, misses no deadline", async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 60 }), (events) => {
       const trial = new Trial();
       for (const each of events) {

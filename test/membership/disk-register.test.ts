@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { SeededRandom } from "../../src/core/random.ts";
 import {
@@ -93,8 +93,8 @@ describe("the register on a shared disk", () => {
     expect(lab.done.at(-1)).toEqual({ number: 2, electorate: ["b", "c"] });
   });
 
-  test("gives each number to one value, however writes, reads and crashes interleave", () => {
-    fc.assert(
+  test("gives each number to one value, however writes, reads and crashes interleave", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 31 }), (seed) => {
         const lab = new DiskLab(seed);
         const random = new SeededRandom(seed + 1);

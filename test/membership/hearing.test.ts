@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Hearing } from "../../src/membership/hearing.ts";
 
@@ -8,8 +8,8 @@ const PAIRS = NAMES.flatMap((a, i) => NAMES.slice(i + 1).map((b) => [a, b] as co
 /** A peer of a says whom it hears, or is lost. */
 const report = fc.tuple(fc.constantFrom(...NAMES.slice(1)), fc.option(fc.subarray(NAMES)));
 
-test("the pairs that it names are enough to know all silent ones", () => {
-  fc.assert(
+test("the pairs that it names are enough to know all silent ones", async () => {
+  await fc.assert(
     fc.property(fc.array(report, { maxLength: 40, size: "max" }), (reports) => {
       const hearing = new Hearing("a");
       const peers = new Map<string, { hears: Set<string> }>();

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { chooseExcluded, chooseGroups, pairOf } from "../../src/membership/view-formation.ts";
 import { formatViewId, parseViewId } from "../../src/membership/view-id.ts";
@@ -99,10 +99,10 @@ describe("whom to leave out", () => {
     expect(chooseExcluded(pairs("ac bc"), seated)).toEqual(["a", "b"]);
   });
 
-  test("the rest has no broken pair, and no smaller set would do (brute force)", () => {
+  test("the rest has no broken pair, and no smaller set would do (brute force)", async () => {
     const names = ["a", "b", "c", "d", "e", "f"];
     const all = names.flatMap((x, i) => names.slice(i + 1).map((y) => pairOf(x, y)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(all), (broken) => {
         const out = chooseExcluded(broken, plain);
         const covers = (set: ReadonlySet<string>) =>
@@ -133,8 +133,8 @@ describe("random cuts", () => {
   const NAMES = ["a", "b", "c", "d", "e"];
   const links = NAMES.flatMap((x) => NAMES.filter((y) => y !== x).map((y) => [x, y] as const));
 
-  test("views settle: agreed inside, and nothing re-forms any more", () => {
-    fc.assert(
+  test("views settle: agreed inside, and nothing re-forms any more", async () => {
+    await fc.assert(
       fc.property(fc.subarray([...links]), (cuts) => {
         const lab = new ViewLab(NAMES.map((name) => ({ name, votes: 1 })));
         for (const name of NAMES) lab.up(name);
@@ -179,8 +179,8 @@ describe("random cuts", () => {
     expect(members).toEqual(["ac", "bd", "ac", "bd", "e"]);
   });
 
-  test("and after everything is mended all are in again", () => {
-    fc.assert(
+  test("and after everything is mended all are in again", async () => {
+    await fc.assert(
       fc.property(fc.subarray([...links]), (cuts) => {
         const lab = new ViewLab(NAMES.map((name) => ({ name, votes: 1 })));
         for (const name of NAMES) lab.up(name);

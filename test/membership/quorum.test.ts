@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { judgeQuorum, type QuorumQuestion } from "../../src/membership/quorum.ts";
 import type { QuorumSettings } from "../../src/model/definition/definition.ts";
@@ -256,8 +256,8 @@ describe("never two quorate sides", () => {
     expectedVotes: fc.option(fc.nat(12), { nil: undefined }),
   });
 
-  test("for any votes, options and split, with nobody falsely dismissed", () => {
-    fc.assert(
+  test("for any votes, options and split, with nobody falsely dismissed", async () => {
+    await fc.assert(
       fc.property(nodes, settings, fc.nat(63), (all, options, mask) => {
         const { expectedVotes, ...some } = options;
         const full = {

@@ -99,7 +99,7 @@ class Side {
 
   pass(ms: number): void {
     const end = this.now + ms;
-    for (let at = this.#machine.nextDeadline(); at !== undefined && at <= end; ) {
+    for (let at = this.#machine.nextDeadline(); at !== undefined && at <= end;) {
       this.now = Math.max(at, this.now);
       this.#take({ kind: "tick" });
       const next = this.#machine.nextDeadline();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { loadDefinition } from "../../src/config/load-definition.ts";
 import type {
@@ -70,7 +70,7 @@ function unpacked(policy: PolicyDefinition, hour: number): WorkingSet {
   return ws;
 }
 
-test("without open rules, every option has the value that the planner uses", () => {
+test("without open rules, every option has the value that the planner uses", async () => {
   const property = fc.property(policies(AGENT_RULES), (policy) => {
     for (const resource of unpacked(policy, 0).resourceById.values()) {
       const { options, isPromotable, isUniqueClone } = resolvedResources(policy).get(
@@ -90,10 +90,10 @@ test("without open rules, every option has the value that the planner uses", () 
       if (isPromotable) expect(options.value("promoted-max")).toBe(cloneConfig.promotedMax);
     }
   });
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
 });
 
-test("whichever rules hold, the planner uses one of the possible values", () => {
+test("whichever rules hold, the planner uses one of the possible values", async () => {
   const drawn = policies([...AGENT_RULES, ...OPEN_RULES]);
   const property = fc.property(drawn, fc.constantFrom(3, 12), (policy, hour) => {
     for (const resource of unpacked(policy, hour).resourceById.values()) {
@@ -107,7 +107,7 @@ test("whichever rules hold, the planner uses one of the possible values", () => 
       expect(isUniqueClone || !resource.cloneConfig.isUnique).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: 150 });
+  await fc.assert(property, { numRuns: 150 });
 });
 
 test("the value skips a set with an open rule, and the possible values include it", () => {

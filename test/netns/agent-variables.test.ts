@@ -89,7 +89,7 @@ test.skipIf(lacks(NAMESPACES))(
     for (const [name, value] of Object.entries(values)) await node1.ask({ ...set, name, value });
     const shown = async (...words: string[]) =>
       (await node1.paceline("node", "attribute", ...words)).stdout;
-    await expect.poll(shown, PATIENCE).toContain("#health-a");
+    await expect.poll(() => shown(), PATIENCE).toContain("#health-a");
     expect(await shown()).toBe("node1: rack=a retry-limit=3 #health-a=green\n");
     expect(await shown("node1")).not.toContain("retry-web");
     expect(await shown("node1", "show", "retry-web")).toContain(values["retry-web"]);

@@ -51,7 +51,9 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
     };
 
     beforeAll(async () => {
-      const tree = debianRoot("systemd systemd-sysv dbus iproute2 iputils-arping procps");
+      const tree = debianRoot(
+        "systemd systemd-sysv dbus iproute2 libatomic1 iputils-arping procps",
+      );
       today = builtPackage("deb", scratch.path);
       earlier = builtPackage("deb", scratch.path, { checkout: RELEASE_0_4.directory });
       room = new MachineRoom(["web1", "web2", "web3"], tree);

@@ -33,7 +33,7 @@ function colocation(id: string, resource: string, other: string, score: number):
 function expectExecutable({ actions }: Plan): void {
   const done = new Set<number>();
   let left = [...actions];
-  for (let before = Number.POSITIVE_INFINITY; left.length < before; ) {
+  for (let before = Number.POSITIVE_INFINITY; left.length < before;) {
     before = left.length;
     const ready = left.filter((action) => action.after.every((id) => done.has(id)));
     for (const action of ready) done.add(action.id);

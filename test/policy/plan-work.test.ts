@@ -37,7 +37,7 @@ function planWork(count: number, input: Input): number {
 function sliceWork(count: number, input: Input): number[] {
   const work = planning(...planInput(count, input));
   const slices: number[] = [];
-  for (let done = false; !done; ) {
+  for (let done = false; !done;) {
     const slice = () => {
       done = doSlice(work).done === true;
     };

@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 debian=(resource-agents-paf galera-4 pgbackrest patroni etcd-server libpostgresql-jdbc-java default-jdk-headless
 	zookeeper netcat-openbsd apache2 locales rsync awscli hcloud-cli bird2 frr bind9 bind9-dnsutils socat iptables ipvsadm
 	network-manager firewalld podman crun ansible-core rpm binutils-aarch64-linux-gnu
-	qemu-system-x86 qemu-utils qemu-user-static libstdc++6-arm64-cross openssh-client)
+	qemu-system-x86 qemu-utils qemu-user-static libstdc++6-arm64-cross libatomic1-arm64-cross openssh-client)
 
 # The servers' own users must be able to read these programs, which they may not in the checkout.
 programs=${PACELINE_ROOTS:-/var/cache/paceline-tests}/programs

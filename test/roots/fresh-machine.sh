@@ -3,9 +3,9 @@
 # Runs a shell command in a copy of this checkout, on a minimal Debian that is discarded afterwards. Needs root and
 # mmdebstrap. The copy has no node_modules, and lies in a home directory of mode 0700, under a name with a space.
 #   --suite NAME      the Debian release (default: trixie)
-#   --packages LIST   packages beyond the essential ones, separated by spaces
-#   --node VERSION    a release of Node.js (default: the oldest supported), or "debian" for Debian's, with its npm
-#   --npm VERSION     a release of npm (default: 10.5.0, which came with Node.js 20.12)
+#   --packages LIST   packages beyond the essential ones and the libatomic1 of Node.js, separated by spaces
+#   --node VERSION    a release of Node.js (default: the oldest supported)
+#   --npm VERSION     a release of npm (default: 11.12.1, which came with Node.js 26.0)
 #   --unprivileged    run as an ordinary user
 #   --history         also copy the git history
 set -euo pipefail
@@ -21,7 +21,7 @@ fi
 work=$2
 shift 2
 
-suite=trixie packages='' npm=10.5.0 user=0 history=false
+suite=trixie packages='' npm=11.12.1 user=0 history=false
 node=$(node -p 'require("./package.json").engines.node.replace(">=", "")')
 while [ $# -gt 1 ]; do
 	case $1 in
@@ -35,18 +35,17 @@ while [ $# -gt 1 ]; do
 	esac
 	shift
 done
-[ "$node" != debian ] || packages="nodejs npm $packages"
 
 mount -t tmpfs tmpfs "$work"
 root=$work/root
 mkdir "$work/upper" "$work/work" "$root"
-lower=$(test/roots/debian-root.sh "$suite" "$packages")
+lower=$(test/roots/debian-root.sh "$suite" "libatomic1 $packages")
 mount -t overlay overlay -o "lowerdir=$lower,upperdir=$work/upper,workdir=$work/work" "$root"
 mount -t proc proc "$root/proc"
 mount -t tmpfs -o mode=755 tmpfs "$root/run"
 for folder in dev sys; do mount --rbind "/$folder" "$root/$folder"; done
 cp /etc/hosts /etc/resolv.conf "$root/etc/"
-[ "$node" = debian ] || test/roots/install-node.sh "$root/usr/local" "$node" "$npm"
+test/roots/install-node.sh "$root/usr/local" "$node" "$npm"
 
 home=/home/user
 clone="$home/my clone"

@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
-packages="iproute2 iputils-arping nftables procps mount kmod e2fsprogs openssl git python3 netbase"
+packages="libatomic1 iproute2 iputils-arping nftables procps mount kmod e2fsprogs openssl git python3 netbase"
 packages+=" mariadb-server mariadb-backup postgresql valkey-server valkey-tools${PACKAGES:+ $PACKAGES}"
 
 if [ "$1" != --inside ]; then

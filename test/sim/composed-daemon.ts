@@ -37,9 +37,7 @@ export type MessagingLayer = Machine<
 export type NodeLayer = Machine<NodeInput, NodeOutput>;
 
 export type DaemonInput =
-  | Exclude<NodeInput, { kind: "peer" | "losses" }>
-  | Datagram
-  | HostProbeAnswered;
+  Exclude<NodeInput, { kind: "peer" | "losses" }> | Datagram | HostProbeAnswered;
 export type DaemonOutput = Exclude<NodeOutput, { kind: "messaging" }> | Transmit | HostProbe;
 
 /** As the real driver: how often the main thread tells the messaging thread that it lives. */

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "./event-queue.ts";
 
-test("events come in the order of their times, ties in the order of scheduling", () => {
-  fc.assert(
+test("events come in the order of their times, ties in the order of scheduling", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 20 })), (times) => {
       const queue = new EventQueue();
       const seen: [number, number][] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type DefinitionAnswer,
@@ -203,16 +203,16 @@ describe("generated histories", () => {
       return recorder.calls();
     });
 
-  test("what a register really did is linearizable", () => {
-    fc.assert(
+  test("what a register really did is linearizable", async () => {
+    await fc.assert(
       fc.property(history, (calls) => {
         expect(judgeLinearizability(overrideRegister, calls).kind).toBe("linearizable");
       }),
     );
   });
 
-  test("with one read changed to a value that nobody wrote it is not", () => {
-    fc.assert(
+  test("with one read changed to a value that nobody wrote it is not", async () => {
+    await fc.assert(
       fc.property(history, fc.nat(), (calls, n) => {
         const reads = calls.filter((each) => each.answer?.kind === "is");
         if (reads.length === 0) return;

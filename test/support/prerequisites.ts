@@ -51,10 +51,6 @@ export const IPV6 = required("IPv6 on the loopback interface", () =>
   Boolean(networkInterfaces()["lo"]?.some(({ address }) => address === "::1")),
 );
 export const GLIBC = ability("the GNU C library", "getconf GNU_LIBC_VERSION");
-export const SETEUID = required("a Node.js that can change its user", () => {
-  const script = "process.seteuid(process.geteuid())";
-  return spawnSync(process.execPath, ["-e", script]).status === 0;
-});
 export const IPMI = required("ipmitool and ipmi_sim", haveIpmi);
 export const CONTAINERS = required("containers (root, systemd-nspawn)", canBootContainers);
 export const REAL_TIME = required("real-time scheduling (root, chrt, Perl)", hasRealTime);

@@ -3,7 +3,7 @@
  * that a green commit stays green. `PACELINE_SEED=N npx vitest run …` looks at other cases; what
  * that finds becomes a named case of its own.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 const wanted = process.env["PACELINE_SEED"];
 const seed = wanted === undefined ? 1 : Number(wanted);

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { git, ROOT } from "../../src/tools/build/checkout.ts";
 import { transpile } from "../../src/tools/build/transpile.ts";
@@ -46,18 +46,12 @@ async function build({ commit, directory }: ReleasedBuild): Promise<void> {
   mkdirSync(work, { recursive: true });
   const archive = execFileSync("git", ["-C", ROOT, "archive", commit], { maxBuffer: 2 ** 28 });
   execFileSync("tar", ["-x", "-C", work], { input: archive });
-  // Releases 0.1 and 0.2 import @xmldom/xmldom, which is a development dependency for this reason.
-  symlinkSync("../../..", join(work, "node_modules"));
+  // Each release gets the versions of the libraries that it was released with.
+  const install = ["ci", "--include=dev", "--ignore-scripts", "--loglevel=error"];
+  execFileSync("npm", install, { cwd: work });
   const builder = join(work, "src/tools/build.sh");
-  if (existsSync(builder)) {
-    // The script locates the checkout from its cache, so it needs a node_modules of its own.
-    rmSync(join(work, "node_modules"));
-    mkdirSync(join(work, "node_modules"));
-    for (const name of readdirSync(join(ROOT, "node_modules"))) {
-      if (name !== ".cache") symlinkSync(`../../../../${name}`, join(work, "node_modules", name));
-    }
-    execFileSync(builder, { cwd: work });
-  } else await transpile(join(work, "src"), join(work, "dist"));
+  if (existsSync(builder)) execFileSync(builder, { cwd: work });
+  else await transpile(join(work, "src"), join(work, "dist"));
   // 0.2 bundles its daemon with this script; 0.1 has no bundle.
   const bundler = join(work, "test/package/bundle.sh");
   if (existsSync(bundler)) execFileSync(bundler, { cwd: work });

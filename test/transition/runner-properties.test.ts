@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PlanAction } from "../../src/model/reports/plan.ts";
 import { TransitionRunner } from "../../src/transition/runner.ts";
@@ -87,8 +87,8 @@ function checkOrder(graph: readonly PlanAction[], id: number, done: ReadonlySet<
 
 const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 10 });
 
-test("order and limit are kept, and every transition ends, whatever fails", () => {
-  fc.assert(
+test("order and limit are kept, and every transition ends, whatever fails", async () => {
+  await fc.assert(
     fc.property(
       graphs,
       picks,
@@ -107,8 +107,8 @@ test("order and limit are kept, and every transition ends, whatever fails", () =
   );
 });
 
-test("without failures all is done", () => {
-  fc.assert(
+test("without failures all is done", async () => {
+  await fc.assert(
     fc.property(graphs, picks, (graph, order) => {
       const { done, outputs } = walk(graph, order, new Set(), 3);
       expect(outputs.at(-1)).toMatchObject({

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { AdvertReader, AdvertWriter } from "../../src/wire/advert-memory.ts";
 import type { Advert } from "../../src/wire/message.ts";
@@ -37,8 +37,8 @@ const talk = fc
     return said;
   });
 
-test("what is kept changes nothing: the bytes are those of the codec", () => {
-  fc.assert(
+test("what is kept changes nothing: the bytes are those of the codec", async () => {
+  await fc.assert(
     fc.property(talk, (said) => {
       const writer = new AdvertWriter();
       for (const each of said) {
@@ -50,8 +50,8 @@ test("what is kept changes nothing: the bytes are those of the codec", () => {
   );
 });
 
-test("what is kept changes nothing: what is read is what the codec reads", () => {
-  fc.assert(
+test("what is kept changes nothing: what is read is what the codec reads", async () => {
+  await fc.assert(
     fc.property(talk, (said) => {
       const reader = new AdvertReader();
       for (const each of said) {
@@ -62,8 +62,8 @@ test("what is kept changes nothing: what is read is what the codec reads", () =>
   );
 });
 
-test("damaged bodies are refused after a good one too", () => {
-  fc.assert(
+test("damaged bodies are refused after a good one too", async () => {
+  await fc.assert(
     fc.property(
       advert,
       fc.nat(),
@@ -83,9 +83,9 @@ test("damaged bodies are refused after a good one too", () => {
   );
 });
 
-test("nothing new is told by identity", () => {
+test("nothing new is told by identity", async () => {
   const reader = new AdvertReader();
-  const said: Advert = fc.sample(advert, { numRuns: 1, seed: 7 })[0]!;
+  const said: Advert = (await fc.sample(advert, { numRuns: 1, seed: 7 }))[0]!;
   const first = reader.read(1, encodeMessage({ ...said, sequence: 127 }));
   const second = reader.read(1, encodeMessage({ ...said, sequence: 128 }));
   expect(second?.body).toBe(first?.body);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   ArbiterSealer,
@@ -34,8 +34,8 @@ describe("frames of the arbiter", () => {
     }
   });
 
-  test("noise is nothing", () => {
-    fc.assert(
+  test("noise is nothing", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2_000 }), (bytes) => {
         expect(openArbiterFrame("request", bytes, () => [KEY])).toBeUndefined();
       }),
@@ -64,8 +64,8 @@ describe("what may be asked", () => {
     expect(ask(request)).toBeUndefined();
   });
 
-  test("anything is no request and no reply", () => {
-    fc.assert(
+  test("anything is no request and no reply", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(parseArbiterRequest(value)).toBeUndefined();
         const reply = parseArbiterReply(value);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeClientLine, decodeServerLine, encodeFrame } from "../../src/wire/control-frame.ts";
 import { LineSplitter } from "../../src/wire/control-line.ts";
@@ -6,8 +6,8 @@ import { checkControlRequest } from "../../src/wire/control-request.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-test("lines come out whole however the bytes are cut", () => {
-  fc.assert(
+test("lines come out whole however the bytes are cut", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: "grapheme" }).map((line) => line.replace(/[\n\r]/g, ""))),
       fc.array(fc.integer({ min: 1, max: 7 })),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MAX_FRAME_BYTES } from "../../src/model/cluster/peer.ts";
 import {
@@ -104,10 +104,10 @@ describe("dropped for the right reason", () => {
     expect(reasonOf(receiver.open(next))).toBe("opened");
   });
 
-  test("one bit changed anywhere, and nothing is remembered of it", () => {
+  test("one bit changed anywhere, and nothing is remembered of it", async () => {
     const frame = sealer().seal(1, BODY, 1);
     const receiver = opener();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(frame.length * 8 - 1), (bit) => {
         const forged = Uint8Array.from(frame);
         forged[bit >> 3] = forged[bit >> 3]! ^ (1 << (bit & 7));
@@ -126,10 +126,10 @@ describe("dropped for the right reason", () => {
     }
   });
 
-  test("arbitrary bytes, also behind a true beginning", () => {
+  test("arbitrary bytes, also behind a true beginning", async () => {
     const receiver = opener();
     const start = sealer().seal(1, BODY, 1);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(60), fc.uint8Array({ maxLength: 200 }), (kept, noise) => {
         const bytes = Buffer.concat([start.subarray(0, kept), noise]);
         if (bytes.equals(start)) return;

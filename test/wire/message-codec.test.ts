@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Advert, WireMessage } from "../../src/wire/message.ts";
 import { decodeMessage, encodeMessage, typeOf } from "../../src/wire/message-codec.ts";
@@ -92,8 +92,8 @@ function plain(value: WireMessage | undefined): unknown {
 }
 
 describe("messages", () => {
-  test("come out as they went in", () => {
-    fc.assert(
+  test("come out as they went in", async () => {
+    await fc.assert(
       fc.property(message, (sent) => {
         const received = decodeMessage(typeOf(sent), encodeMessage(sent));
         expect(plain(received)).toEqual(plain(sent));
@@ -101,8 +101,8 @@ describe("messages", () => {
     );
   });
 
-  test("that are cut short are refused, except for segments, whose payload is open-ended", () => {
-    fc.assert(
+  test("that are cut short are refused, except for segments, whose payload is open-ended", async () => {
+    await fc.assert(
       fc.property(message, fc.nat(), (sent, cut) => {
         const bytes = encodeMessage(sent);
         const shorter = bytes.subarray(0, cut % bytes.length);
@@ -111,8 +111,8 @@ describe("messages", () => {
     );
   });
 
-  test("with something behind them are refused", () => {
-    fc.assert(
+  test("with something behind them are refused", async () => {
+    await fc.assert(
       fc.property(message, (sent) => {
         const longer = Buffer.concat([encodeMessage(sent), Buffer.from([0])]);
         if (sent.kind !== "segment") expect(decodeMessage(typeOf(sent), longer)).toBeUndefined();
@@ -120,8 +120,8 @@ describe("messages", () => {
     );
   });
 
-  test("of arbitrary bytes never throw", () => {
-    fc.assert(
+  test("of arbitrary bytes never throw", async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 0, max: 255 })),
         fc.uint8Array({ maxLength: 300 }),
@@ -136,22 +136,27 @@ describe("messages", () => {
   test.each([
     ["advert", "heard", 64, [1, 0x61, 1]],
     ["acknowledgement", "ranges", 32, [1, 0]],
-  ])("of the kind %s are refused if `%s` has more than %i items", (kind, list, limit, item) => {
-    const sent = fc.sample(message, { numRuns: 100, seed: 1 }).find((each) => each.kind === kind)!;
-    // The list is the last field, and begins with its length. The encoder would shorten it.
-    const head = encodeMessage({ ...sent, [list]: [] }).subarray(0, -1);
-    const decode = (length: number): WireMessage | undefined => {
-      const items = Array.from({ length }, () => item).flat();
-      return decodeMessage(typeOf(sent), Uint8Array.from([...head, length, ...items]));
-    };
-    expect(decode(limit)).toHaveProperty([list, "length"], limit);
-    expect(decode(limit + 1)).toBeUndefined();
-  });
+  ])(
+    "of the kind %s are refused if `%s` has more than %i items",
+    async (kind, list, limit, item) => {
+      const sent = (await fc.sample(message, { numRuns: 100, seed: 1 })).find(
+        (each) => each.kind === kind,
+      )!;
+      // The list is the last field, and begins with its length. The encoder would shorten it.
+      const head = encodeMessage({ ...sent, [list]: [] }).subarray(0, -1);
+      const decode = (length: number): WireMessage | undefined => {
+        const items = Array.from({ length }, () => item).flat();
+        return decodeMessage(typeOf(sent), Uint8Array.from([...head, length, ...items]));
+      };
+      expect(decode(limit)).toHaveProperty([list, "length"], limit);
+      expect(decode(limit + 1)).toBeUndefined();
+    },
+  );
 
-  test("with numbers that no receiver would take are sent with harmless ones", () => {
+  test("with numbers that no receiver would take are sent with harmless ones", async () => {
     const sent: WireMessage = { kind: "ping", to: "b", nonce: -5 };
     expect(decodeMessage(typeOf(sent), encodeMessage(sent))).toMatchObject({ nonce: 0 });
-    const [odd] = fc.sample(advert, { numRuns: 1, seed: 1 });
+    const [odd] = await fc.sample(advert, { numRuns: 1, seed: 1 });
     const body = { ...odd!.body, load: Number.NaN, priority: Number.POSITIVE_INFINITY, term: 1.5 };
     const received = decodeMessage(1, encodeMessage({ ...odd!, body }));
     expect(received).toMatchObject({ body: { load: 0, priority: 0, term: 0 } });

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { REPLAY_WINDOW, ReplayWindow } from "../../src/wire/replay-window.ts";
 
 describe("the replay window", () => {
-  test("takes each counter once, in whatever order, and none from before the window", () => {
+  test("takes each counter once, in whatever order, and none from before the window", async () => {
     const steps = fc.array(
       fc.oneof(
         fc.integer({ min: -3000, max: 3000 }),
@@ -12,7 +12,7 @@ describe("the replay window", () => {
       ),
       { maxLength: 400 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 40 }), steps, (start, offsets) => {
         const window = new ReplayWindow();
         const seen = new Set<number>();

@@ -21,7 +21,7 @@ const RETRY_MS = 200;
  * still in progress.
  */
 export async function settle(client: ControlClient, timeoutMs: Millis): Promise<StatusReport> {
-  for (let leftMs = timeoutMs; ; ) {
+  for (let leftMs = timeoutMs; ;) {
     const started = performance.now();
     try {
       await client.request(
@@ -69,7 +69,7 @@ export async function settleUntilStable(
   timeoutMs: Millis,
 ): Promise<StatusReport> {
   const started = performance.now();
-  for (let since: WallTime | undefined; ; ) {
+  for (let since: WallTime | undefined; ;) {
     const leftMs = since === undefined ? timeoutMs : timeoutMs - (performance.now() - started);
     const report = await settle(client, leftMs);
     const passedMs = performance.now() - started;

@@ -59,7 +59,7 @@ export async function awaitSuccessor(
     const seen = new Set<number | undefined>();
     const isFresh = (): boolean =>
       seen.add(primary()?.replication?.measured).has(undefined) || seen.size > 2;
-    for (const end = performance.now() + REPORTS_MS; !isFresh() && performance.now() < end; )
+    for (const end = performance.now() + REPORTS_MS; !isFresh() && performance.now() < end;)
       await refresh();
     const target = primary()?.replication?.position;
     const usualEnd = performance.now() + REPORTS_MS;

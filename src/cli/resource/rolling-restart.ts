@@ -46,7 +46,7 @@ export async function rollingRestart(
       primaries(now, clone).length >= promoted &&
       (promoted !== 1 || nodes.some((node) => isPromotableOn(now, clone, node)));
     const restarted: string[] = [];
-    for (let report = before; restarted.length < nodes.length; ) {
+    for (let report = before; restarted.length < nodes.length;) {
       const left = nodes.filter((node) => !restarted.includes(node));
       const replica = left.find((node) => !primaries(report, clone).includes(node));
       const node = replica ?? left[0]!;

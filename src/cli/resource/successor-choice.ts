@@ -50,7 +50,7 @@ async function chooseSuccessor(
   const primaryIn = (now: StatusReport) => activeNodes(rowsOf(now, clone), "Promoted").join();
   const reasons: string[] = [];
   let left = wanted ? [wanted] : activeNodes(rows.filter(({ role }) => role !== "Promoted"));
-  for (let report = first; left.length > 0; ) {
+  for (let report = first; left.length > 0;) {
     const { ready, late, ...result } = await change.catchUp(report, left, dryRun ? 0 : stepMs);
     report = result.report;
     if (primaryIn(report) !== primaryIn(first)) {

@@ -20,8 +20,7 @@ export interface RecoveryOrder {
 }
 
 export type RecoveryQuestion =
-  | { readonly step: "survey"; readonly survivors: readonly string[] }
-  | RecoveryOrder;
+  { readonly step: "survey"; readonly survivors: readonly string[] } | RecoveryOrder;
 
 export type RecoveryAnswer =
   | { readonly step: "state"; readonly state: SurvivorState }

@@ -17,8 +17,7 @@ const PROMOTION_MS: Millis = 30_000;
 const FAILURES_MAX = 3;
 
 export type Verdict =
-  | { readonly state: "kept" }
-  | { readonly state: "reverting"; readonly reason: string };
+  { readonly state: "kept" } | { readonly state: "reverting"; readonly reason: string };
 
 interface Outage {
   readonly subject: string;

@@ -11,10 +11,7 @@ export interface DecodedXml {
 export function decodeXml(bytes: Uint8Array): DecodedXml {
   const encoding = markOf(bytes) ?? declaredIn(bytes);
   try {
-    const decoder = new TextDecoder(encoding, { fatal: true });
-    // Without streaming, Node decodes windows-1252 as latin1 (nodejs/node#60888), losing dashes and
-    // quotes.
-    return { text: decoder.decode(bytes, { stream: true }) + decoder.decode() };
+    return { text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
   } catch (error) {
     const text = new TextDecoder("utf-8").decode(bytes);
     const isUnknown = error instanceof RangeError;

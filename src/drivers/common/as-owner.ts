@@ -31,7 +31,6 @@ export function lookUpAccount(user: string): UnixAccount {
 
 /** Makes a user the owner for this process, which also gets that user's supplementary groups. */
 export function joinAccount(user: string): UnixAccount {
-  requireSeteuid();
   try {
     const account = lookUpAccount(user);
     // Node.js has this function, but its type declarations do not.
@@ -45,17 +44,6 @@ export function joinAccount(user: string): UnixAccount {
     throw new Error(`the user ${user} does not exist, or the agent does not run as root`, {
       cause,
     });
-  }
-}
-
-/** A Node.js that uses the distribution's libuv, as on Debian 13, may disable it (CVE-2024-22017). */
-function requireSeteuid(): void {
-  try {
-    process.seteuid!(process.geteuid!());
-  } catch {
-    throw new Error(
-      `${process.execPath} disables seteuid(), which database agents need: install paceline's package or tarball, which include Node.js`,
-    );
   }
 }
 

@@ -36,7 +36,7 @@ export function splitLine(
   const commands: WrittenCommand[] = [];
   let words: string[] = [];
   let before = operator;
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     at += matchAt(SPACE, text, at).length;
     const word = text[at] === "#" ? "" : matchAt(WORD, text, at);
     at += word.length;

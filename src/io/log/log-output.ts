@@ -49,7 +49,7 @@ export class LogOutput {
     }
     try {
       const bytes = Buffer.from(text);
-      for (let done = 0; done < bytes.length; ) done += writeSync(this.#fd, bytes, done);
+      for (let done = 0; done < bytes.length;) done += writeSync(this.#fd, bytes, done);
       return undefined;
     } catch (error) {
       return (error as NodeJS.ErrnoException).code ?? String(error);

@@ -18,7 +18,7 @@ export async function capacityComplaint(
       return complaint && `${check.path}: ${complaint}`;
     }
     case "memory":
-      // Since libuv 1.45 (Node.js 20.3), this is MemAvailable, which includes reclaimable caches.
+      // This is MemAvailable, which includes reclaimable caches.
       return shortage(check.free, freemem(), totalmem());
     case "load":
       return loadComplaint(check.perCore, loadavg()[0]!, cpus().length);

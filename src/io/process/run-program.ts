@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { type Output, type ProcessResult, ProcessRun, type RunOptions } from "./process-run.ts";
 import type { Program } from "./start-process.ts";
 
@@ -45,7 +45,7 @@ async function startWithExeca([file, ...args]: Program, run: ProcessRun): Promis
     forceKillAfterDelay: false,
   });
   if (child.pid === undefined) throw (await child).cause;
-  run.follow(child as ChildProcess);
+  run.follow(child.nodeChildProcess);
 }
 
 function spawnOptions(options: RunOptions) {

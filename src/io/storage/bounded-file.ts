@@ -35,7 +35,7 @@ function readToEnd(file: number, name: string, limit: number): Buffer {
   if (fstatSync(file).size > limit) throw tooLarge(name, limit);
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   const parts: Buffer[] = [];
-  for (let length = 0; length <= limit; ) {
+  for (let length = 0; length <= limit;) {
     const count = readWhenReady(file, chunk);
     if (count === 0) return Buffer.concat(parts);
     parts.push(Buffer.from(chunk.subarray(0, count)));

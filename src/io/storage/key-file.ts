@@ -19,8 +19,7 @@ export interface KeyFileProblem {
 }
 
 export type KeyFileResult =
-  | { readonly keys: readonly ClusterKey[] }
-  | { readonly problem: KeyFileProblem };
+  { readonly keys: readonly ClusterKey[] } | { readonly problem: KeyFileProblem };
 
 /** More keys than a rotation needs would only slow down the rejection of forged frames. */
 const MAX_KEYS = 8;

@@ -11,6 +11,8 @@
  * leaves the full size and an unfinished last record, which was never acknowledged. A shorter file,
  * missing zeros after the last record, or a valid record after a bad one indicate damage.
  */
+import { crc32 } from "node:zlib";
+
 export const CHUNK_BYTES = 256 * 1024;
 export const HEADER_BYTES = 64;
 /** The file ends with at least this many zeros, which reveals a truncation at a record boundary. */
@@ -148,19 +150,4 @@ function applyPayload(payload: Buffer, values: Map<string, Uint8Array>): boolean
 /** The file size for this many bytes plus the tail, rounded up to whole chunks. */
 export function allocatedFor(bytes: number): number {
   return Math.ceil((bytes + TAIL_BYTES) / CHUNK_BYTES) * CHUNK_BYTES;
-}
-
-const CRC_TABLE = Uint32Array.from({ length: 256 }, (_, n) => {
-  let value = n;
-  for (let bit = 0; bit < 8; bit++) value = value & 1 ? 0xedb88320 ^ (value >>> 1) : value >>> 1;
-  return value >>> 0;
-});
-
-/** CRC-32 (ISO-HDLC), as in zlib; Node 20's early releases have none built in. */
-export function crc32(bytes: Uint8Array): number {
-  let crc = 0xffffffff;
-  for (let i = 0; i < bytes.length; i++) {
-    crc = CRC_TABLE[(crc ^ bytes[i]!) & 0xff]! ^ (crc >>> 8);
-  }
-  return (crc ^ 0xffffffff) >>> 0;
 }

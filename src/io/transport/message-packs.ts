@@ -40,7 +40,7 @@ export function unpacked(payload: Uint8Array): readonly Uint8Array[] {
   try {
     const plain = inflateRawSync(payload.subarray(1), { maxOutputLength: MAX_PACK_BYTES });
     const messages: Uint8Array[] = [];
-    for (let at = 0; at < plain.length; ) {
+    for (let at = 0; at < plain.length;) {
       const begin = at + LENGTH_BYTES;
       at = begin + plain.readUInt32BE(at);
       if (at > plain.length) return [];

@@ -1,11 +1,6 @@
 // The global `performance` would load this on first use, which would delay an early heartbeat.
 import "node:perf_hooks";
-import {
-  type MessagePort,
-  parentPort,
-  type TransferListItem,
-  workerData,
-} from "node:worker_threads";
+import { type MessagePort, parentPort, type Transferable, workerData } from "node:worker_threads";
 import type { Note } from "../../core/note.ts";
 import { SeededRandom } from "../../core/random.ts";
 import type { Instant } from "../../core/units.ts";
@@ -174,7 +169,7 @@ class MessagingThread {
     const events = this.#untold.splice(0);
     if (events.length === 0) return;
     if (events.some(({ kind }) => kind === "peer-down")) this.#lender?.borrow();
-    const transfer: TransferListItem[] = [];
+    const transfer: Transferable[] = [];
     const detachedEvents = events.map((event) => {
       if (event.kind !== "message") return event;
       const payload = detached(event.payload);
@@ -184,7 +179,7 @@ class MessagingThread {
     this.#post({ kind: "events", events: detachedEvents }, transfer);
   }
 
-  #post(message: FromThread, transfer: TransferListItem[] = []): void {
+  #post(message: FromThread, transfer: Transferable[] = []): void {
     this.#port.postMessage(message, transfer);
   }
 

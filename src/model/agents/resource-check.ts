@@ -59,11 +59,7 @@ export interface ResourceCheck {
 }
 
 export type UncheckedReason =
-  | "offline"
-  | "older-release"
-  | "no-answer"
-  | "time-limit"
-  | "side-effects";
+  "offline" | "older-release" | "no-answer" | "time-limit" | "side-effects";
 
 export interface SetupProblem {
   readonly code:

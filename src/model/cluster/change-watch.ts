@@ -15,12 +15,7 @@ export interface ChangeWatch {
 
 /** `superseded`: another change came first. `not-reverted`: the rollback was refused. */
 export type WatchState =
-  | "watching"
-  | "reverting"
-  | "kept"
-  | "reverted"
-  | "superseded"
-  | "not-reverted";
+  "watching" | "reverting" | "kept" | "reverted" | "superseded" | "not-reverted";
 
 export interface WatchedResource {
   readonly id: string;

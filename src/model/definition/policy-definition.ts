@@ -60,10 +60,7 @@ export interface PolicyNode {
 }
 
 export type ResourceDefinition =
-  | PrimitiveDefinition
-  | GroupDefinition
-  | CloneDefinition
-  | BundleDefinition;
+  PrimitiveDefinition | GroupDefinition | CloneDefinition | BundleDefinition;
 
 interface ResourceCommon {
   readonly id: string;
@@ -124,10 +121,7 @@ export interface BundleDefinition extends ResourceCommon {
 }
 
 export type Constraint =
-  | LocationConstraint
-  | ColocationConstraint
-  | OrderConstraint
-  | TicketConstraint;
+  LocationConstraint | ColocationConstraint | OrderConstraint | TicketConstraint;
 
 export interface LocationConstraint {
   readonly kind: "location";

@@ -16,10 +16,7 @@ export interface Rule {
 }
 
 export type Expression =
-  | AttributeExpression
-  | DateExpression
-  | ResourceExpression
-  | OperationExpression;
+  AttributeExpression | DateExpression | ResourceExpression | OperationExpression;
 
 export interface AttributeExpression {
   readonly kind: "attribute";

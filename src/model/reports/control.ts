@@ -359,8 +359,7 @@ export interface FenceReport {
 }
 
 export type ControlReply<Result = unknown> =
-  | { readonly ok: true; readonly result: Result }
-  | ControlFailure;
+  { readonly ok: true; readonly result: Result } | ControlFailure;
 
 export interface ControlFailure {
   readonly ok: false;

@@ -73,7 +73,7 @@ function without(list: readonly number[], entry: number): number[] {
 function findLoop(before: readonly (readonly number[])[], done: Uint8Array): Wait[] {
   const position = new Map<number, number>();
   const path: Wait[] = [];
-  for (let next = done.indexOf(0); ; ) {
+  for (let next = done.indexOf(0); ;) {
     const seen = position.get(next);
     if (seen !== undefined) return path.slice(seen);
     position.set(next, path.length);

@@ -65,7 +65,7 @@ const SLICE_UNITS = 1_000;
 
 /** Runs one slice, lengthened by the factor `times`. */
 export function doSlice<T>(work: Work<T>, times = 1): IteratorResult<undefined, T> {
-  for (let units = 0; units < SLICE_UNITS * times; ) {
+  for (let units = 0; units < SLICE_UNITS * times;) {
     const { done, value } = work.next();
     if (done) return { done, value };
     units += value;

@@ -11,13 +11,7 @@ import { HISTORIES_MAX, type HistoryId, type RedisRecord, type RunId } from "./r
  * they left the latest recorded history. Release 0.3 treats these three as `outside`.
  */
 export type Standing =
-  | "intact"
-  | "early"
-  | "synced"
-  | "crashed"
-  | "outside"
-  | "promoted"
-  | "redirected";
+  "intact" | "early" | "synced" | "crashed" | "outside" | "promoted" | "redirected";
 
 export interface CopyPosition {
   readonly standing: Standing;
@@ -35,8 +29,7 @@ export interface RedisVote extends CopyPosition {
 
 /** The others are written `RUN PHASE`. `loading` stands for any server that cannot vote now. */
 export type RedisReport =
-  | RedisVote
-  | { readonly run: RunId; readonly phase: "primary" | "attached" | "loading" };
+  RedisVote | { readonly run: RunId; readonly phase: "primary" | "attached" | "loading" };
 
 export interface RedisPeer {
   readonly name: string;

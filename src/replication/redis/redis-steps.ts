@@ -123,13 +123,7 @@ export type Observation = RedisServer | Unanswered | { readonly state: "down" };
  * `excused`: the processes that have left the members because they could not vote, and do not stream yet.
  */
 export type RedisMark =
-  | "promoted"
-  | "failed"
-  | "unrecorded"
-  | "writable"
-  | "ports"
-  | "excused"
-  | RedisTimer;
+  "promoted" | "failed" | "unrecorded" | "writable" | "ports" | "excused" | RedisTimer;
 export type RedisTimer = "silent" | "closed" | "unreplicated";
 
 /** In these steps, a boolean result is false on any failure. The command may then still take effect. */

@@ -4,7 +4,7 @@ import { type BuildOptions, build } from "esbuild";
 
 export const COMMON_OPTIONS = {
   platform: "node",
-  target: "node20.12",
+  target: "node26",
   sourcemap: true,
   sourcesContent: false,
   logLevel: "warning",

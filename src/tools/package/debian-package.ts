@@ -59,7 +59,7 @@ Version: ${release.version}
 Architecture: ${architecture}
 Maintainer: ${release.maintainer}
 Installed-Size: ${size}
-Depends: libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 5), iproute2
+Depends: libatomic1, libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 5), iproute2
 Recommends: iputils-arping, ndisc6, conntrack, netbase
 Suggests: resource-agents, fence-agents, ipmitool, nftables, ipvsadm
 Section: admin

@@ -11,7 +11,7 @@ import { type PackagedFile, packagedFiles, writeTree } from "./staged-tree.ts";
 /** Debian and OCI use the same names. */
 const ARCHITECTURE: Readonly<Record<Architecture, string>> = { x64: "amd64", arm64: "arm64" };
 const PACKAGES =
-  "iproute2,iputils-ping,nftables,conntrack,netbase,procps,ca-certificates,ipmitool,bind9-dnsutils";
+  "libatomic1,iproute2,iputils-ping,nftables,conntrack,netbase,procps,ca-certificates,ipmitool,bind9-dnsutils";
 const INIT = "/usr/sbin/paceline-container-init";
 const NAME = "localhost/paceline:latest";
 const MEDIA = "application/vnd.oci.image";

@@ -60,6 +60,7 @@ License: ${[...licenses].join(" and ")}
 AutoReqProv: no
 Requires: /bin/sh, coreutils, grep, systemd >= 239, iproute
 Requires: libc.so.6(GLIBC_2.28)(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
+Requires: libatomic.so.1()(64bit)
 Recommends: iputils, perl-interpreter, conntrack-tools
 Suggests: resource-agents, fence-agents-all, nftables, ipvsadm
 

@@ -22,10 +22,7 @@ export interface Runtime {
   readonly license: Buffer;
 }
 
-/**
- * The Node.js release pinned in `.node-version`. It is from line 24 because 26 is larger and needs
- * libatomic.so.1, which minimal installations of Debian and RHEL lack.
- */
+/** The Node.js release pinned in `.node-version`. */
 export function fetchRuntime(architecture: Architecture): Runtime {
   const version = readFileSync(join(ROOT, ".node-version"), "utf8").trim();
   const directory = runTool(join(ROOT, "src/tools/fetch-node.sh"), [version, architecture]);

@@ -113,7 +113,7 @@ function warmUp(run: () => unknown): void {
  */
 function longestSlice(work: Work<unknown>): number {
   let longest = 0;
-  for (let done = false; !done; ) {
+  for (let done = false; !done;) {
     const slice = () => {
       done = doSlice(work).done === true;
     };

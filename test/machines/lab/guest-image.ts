@@ -26,7 +26,8 @@ const CACHE = join(ROOT, "node_modules/.cache/paceline-machines");
 const BUILD_IMAGE = join(ROOT, "test/machines/lab/build-image.sh");
 
 const HOST_PACKAGES = [
-  ...["qemu-system-x86", "qemu-utils", "qemu-user-static", "libstdc++6-arm64-cross", "mmdebstrap"],
+  ...["qemu-system-x86", "qemu-utils", "qemu-user-static", "mmdebstrap"],
+  ...["libstdc++6-arm64-cross", "libatomic1-arm64-cross"],
   ...["openipmi", "openssh-client", "iproute2", "python3", "e2fsprogs", "systemd"],
 ];
 

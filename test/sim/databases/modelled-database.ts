@@ -118,7 +118,7 @@ export class ModelledDatabase implements Surroundings {
   /** Runs until the current actions of these nodes have ended. Throws at an action's timeout. */
   finishCalls(nodes: readonly ModelledNode[]): void {
     const calls = nodes.map((node) => this.#calls.get(node));
-    for (const end = this.now + 90_000; calls.some((call) => call && !call.next.done); ) {
+    for (const end = this.now + 90_000; calls.some((call) => call && !call.next.done);) {
       if (this.now >= end) throw new Error("an action has timed out");
       this.runFor(TICK_MS);
     }

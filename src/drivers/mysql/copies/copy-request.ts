@@ -63,7 +63,7 @@ export class CopyRequest {
   async awaitTurn(): Promise<void> {
     while (!(await this.#lock(LOCK.copy, 2)));
     // Under load some commit always waits, but not the same one.
-    for (let before = await readSemiSync(this.#session); before.isWaiting; ) {
+    for (let before = await readSemiSync(this.#session); before.isWaiting;) {
       await sleep(300);
       const now = await readSemiSync(this.#session);
       if (now.confirmed !== before.confirmed) break;

@@ -48,7 +48,7 @@ export function* eventsOf(path: string): Generator<RelayEvent, number | undefine
   };
   try {
     const { size } = fstatSync(file);
-    for (let next = MAGIC.length; next < size; ) {
+    for (let next = MAGIC.length; next < size;) {
       const offset = next;
       const start = read(offset, HEADER_BYTES + GTID_BYTES);
       const length = start.readUInt32LE(9);
