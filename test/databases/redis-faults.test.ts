@@ -162,8 +162,6 @@ describe.skipIf(lacks(NAMESPACES, REDIS_SERVER))("Redis", { timeout: 400_000 }, 
     cluster.start();
     const empty = cluster.lab.node("node1");
     await cluster.expectNoPrimary(empty, "cannot be compared");
-    // Until its own agent has seen all votes, node3 offers the choice only with --accept-loss.
-    await cluster.untilReport(cluster.lab.node("node3"), "problem", "cannot be compared");
     await command(empty, "resource choose-data cache node3");
     await replicating(cluster);
     expect((await empty.exec(...REDIS.listKeys)).stdout).toBe("node3\n");

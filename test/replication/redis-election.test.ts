@@ -9,13 +9,13 @@ const RECORD = parseRedisRecord(`7 f2,f1 100 a=${RUN} b=${RUN}`)!;
 const EMPTY = "outside - - 0";
 
 /** The election as `b` sees it. Each vote is `STANDING HISTORY OFFSET KEYS`. */
-function electFrom(votes: string[]) {
+function electFrom(votes: string[], record = RECORD) {
   const peers = ["a", "b", "c"].map((name, index) => ({
     name,
     address: name,
-    report: parseRedisReport(`${RUN} detached 7 ${votes[index]}`),
+    report: parseRedisReport(`${RUN} detached ${record.serial} ${votes[index]}`),
   }));
-  return elect({ resource: "db", self: "b", record: RECORD, isOutdated: false, peers }, false);
+  return elect({ resource: "db", self: "b", record, isOutdated: false, peers }, false);
 }
 
 test.each([
@@ -37,4 +37,9 @@ test.each([
   ["a member whose note may be outdated", [EMPTY, "synced f1 - 1", "outside f2 100 1"]],
 ])("Redis needs --accept-loss with %s", (_, votes) => {
   expect(electFrom(votes)).toMatchObject({ elected: [], choice: "loss" });
+});
+
+test("Redis needs no --accept-loss to choose among unrelated data before its first primary", () => {
+  const votes = [EMPTY, "outside - - 1", "outside - - 2"];
+  expect(electFrom(votes, parseRedisRecord("")!)).toMatchObject({ elected: [], choice: "first" });
 });

@@ -1,5 +1,6 @@
 /* The choice of a primary from the record and the votes: rules 4 to 7 of redis-record.ts. */
 import { type AgentMessage, agentMessage } from "../../model/agents/agent-message.ts";
+import { BLANK } from "../database-record.ts";
 import { latestHistory, recordedRun } from "./redis-record.ts";
 import {
   isDiverged,
@@ -47,7 +48,7 @@ export function elect(reported: RedisGroup, wasReplicated: boolean): ElectionRes
   if (recorded.length > 0) return electDiverged(group, recorded);
   const elected = electByOffset(group) ?? electLastPrimary(group);
   // A replica confirms writes before it has a note, while it rewrites its append-only file after its first copy.
-  const mayLoseWrites = wasReplicated || record.histories.length > 0;
+  const mayLoseWrites = wasReplicated || latestHistory(record) !== BLANK;
   return elected === undefined ? electNewest(group, mayLoseWrites) : { elected };
 }
 
