@@ -83,6 +83,8 @@ export async function prepare(options: DaemonArguments): Promise<Preparation> {
     throw new StartFailure(describeDiagnostic(opened.diagnostic), code);
   }
   const { storage, values, diagnostics } = opened;
+  await using onFailure = new AsyncDisposableStack();
+  onFailure.defer(() => storage.close());
   const loaded = loadRaftState(values);
   if (!loaded.ok) {
     throw stayDown(
@@ -97,6 +99,7 @@ export async function prepare(options: DaemonArguments): Promise<Preparation> {
     );
   }
   const incarnation = await nextIncarnation(storage, values);
+  onFailure.move();
   return {
     node,
     file,

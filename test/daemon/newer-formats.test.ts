@@ -78,6 +78,7 @@ describe("what a later release wrote", () => {
     const journal = readJournal(readFileSync(join(stateDir(), "state")));
     const kept = journal.ok ? journal.values.get("raft-snapshot") : undefined;
     expect(new TextDecoder().decode(kept)).toContain('\\"format\\":2');
+    expect(readdirSync(stateDir())).not.toContain("lock");
   });
 
   test("the registers of an arbiter are not put aside", () => {

@@ -1,5 +1,5 @@
 import { constants } from "node:fs";
-import { type FileHandle, open, realpath, rm, statfs } from "node:fs/promises";
+import { type FileHandle, open, realpath, rm, statfs, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
 /** A multiple of every disk's sector size. */
@@ -63,11 +63,11 @@ export class SharedSlots {
     const memory = Buffer.from(new ArrayBuffer(AREA_BYTES + SLOT_BYTES));
     const direct = await openDirect(path, memory);
     if (direct !== undefined) return new SharedSlots(path, direct.file, direct.area, true);
-    const file = await open(path, constants.O_RDWR | constants.O_DSYNC);
-    if (!(await file.stat()).isFile()) {
-      await file.close();
-      throw new Error(`${path} does not allow direct access`);
-    }
+    // Node.js ends the process if it collects an open file handle, and fstat can fail on NFS.
+    await using onFailure = new AsyncDisposableStack();
+    const file = onFailure.use(await open(path, constants.O_RDWR | constants.O_DSYNC));
+    if (!(await file.stat()).isFile()) throw new Error(`${path} does not allow direct access`);
+    onFailure.move();
     return new SharedSlots(path, file, memory.subarray(0, AREA_BYTES), false);
   }
 
@@ -98,12 +98,8 @@ export class SharedSlots {
 
 /** Reads the start of a disk or file, and changes nothing. */
 export async function hasSbdHeader(path: string): Promise<boolean> {
-  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
-  try {
-    return isSbd((await file.read(Buffer.alloc(SBD_MAGIC.length), 0, SBD_MAGIC.length, 0)).buffer);
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  return isSbd((await file.read(Buffer.alloc(SBD_MAGIC.length), 0, SBD_MAGIC.length, 0)).buffer);
 }
 
 function isSbd(start: Buffer): boolean {
@@ -117,21 +113,17 @@ function sbdRefusal(path: string): Error {
 }
 
 async function prepare(path: string): Promise<void> {
-  const file = await openOrCreate(path);
-  try {
-    const stats = await file.stat();
-    if (stats.isFile()) {
-      if (DEVICES.test(await realpath(path))) {
-        throw new Error(`${path} is a plain file, but should be a device: remove it`);
-      }
-      if (await hasSbdHeader(path)) throw sbdRefusal(path);
-      // Never shrink the file: another node may be using it.
-      if (stats.size < AREA_BYTES) await file.truncate(AREA_BYTES);
-    } else if (!stats.isBlockDevice())
-      throw new Error(`${path} is neither a file nor a block device`);
-  } finally {
-    await file.close();
-  }
+  await using file = await openOrCreate(path);
+  const stats = await file.stat();
+  if (stats.isFile()) {
+    if (DEVICES.test(await realpath(path))) {
+      throw new Error(`${path} is a plain file, but should be a device: remove it`);
+    }
+    if (await hasSbdHeader(path)) throw sbdRefusal(path);
+    // Never shrink the file: another node may be using it.
+    if (stats.size < AREA_BYTES) await file.truncate(AREA_BYTES);
+  } else if (!stats.isBlockDevice())
+    throw new Error(`${path} is neither a file nor a block device`);
 }
 
 /** A regular file here was created by mistake while the device was missing, and is not shared. */
@@ -198,19 +190,9 @@ async function openDirect(
 async function alignmentBeside(path: string, memory: Buffer): Promise<number | undefined> {
   const scratch = `${path}.${process.pid}-${process.hrtime.bigint()}`;
   try {
-    const full = await open(scratch, "wx", 0o600);
-    try {
-      await full.write(Buffer.alloc(SLOT_BYTES, 1));
-      await full.sync();
-    } finally {
-      await full.close();
-    }
-    const file = await open(scratch, constants.O_RDONLY | constants.O_DIRECT);
-    try {
-      return await alignmentFor(file, memory);
-    } finally {
-      await file.close();
-    }
+    await writeFile(scratch, Buffer.alloc(SLOT_BYTES, 1), { flag: "wx", mode: 0o600, flush: true });
+    await using file = await open(scratch, constants.O_RDONLY | constants.O_DIRECT);
+    return await alignmentFor(file, memory);
   } finally {
     await rm(scratch, { force: true });
   }

@@ -121,12 +121,8 @@ export async function removeIfThere(path: string): Promise<void> {
 
 /** Makes renames in the directory durable. */
 export async function syncDirectory(directory: string): Promise<void> {
-  const handle = await open(directory, "r");
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(directory, "r");
+  await handle.sync();
 }
 
 function exists(path: string): Promise<boolean> {
