@@ -275,11 +275,16 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
     }
     // Its previous incarnation falls silent. A restart would end the peers' wait for it too early.
     if (this.#origins.isOlder(frame.header, message)) return;
-    this.#frame(peer, link, frame, message);
+    this.#frame(peer, { link, from }, frame, message);
     this.#group.heard(peer, peer.links[link], isAdvert, isByGroup);
   }
 
-  #frame(peer: RemotePeer, link: number, { header }: OpenedFrame, message: WireMessage): void {
+  #frame(
+    peer: RemotePeer,
+    { link, from }: Pick<Datagram, "link" | "from">,
+    { header }: OpenedFrame,
+    message: WireMessage,
+  ): void {
     this.#lifecycle.incarnation(peer, header.incarnation);
     if (peer.status === "left") return;
     peer.maxVersion = header.maxVersion;
@@ -307,7 +312,7 @@ export class MessagingMachine implements Machine<MessagingInput, MessagingOutput
         this.#watch.helped(message);
         return;
       case "segment":
-        this.#channels.segment(peer, message, link);
+        this.#channels.segment(peer, message, link, from.address);
         return;
       case "acknowledgement":
         this.#channels.acknowledgement(peer, message);

@@ -109,7 +109,8 @@ test.each(["multicast", "unicast"] as const)(
     net.start("a", { nodes });
     net.run(1500);
     expect(net.told("peer-up", "b", "a")).toHaveLength(1);
-    net.post("b", { kind: "send", to: "a", payload: new Uint8Array([7]) });
+    // A large definition arrives only if its segments are acknowledged.
+    net.post("b", { kind: "send", to: "a", payload: new Uint8Array(100_000) });
     net.run(1500);
     expect(net.told("message", "a", "b")).toHaveLength(1);
   },

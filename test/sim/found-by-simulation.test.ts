@@ -232,6 +232,12 @@ describe("by seed", () => {
     ["a late fencing report removes no node from the view", "watchdogs", 980037, true],
     ["an isolated node stops its resources even while others restart", "renumbered", 991150, true],
     ["an address in a rotation is not tried twice in a row", "renumbered", 980018, true],
+    [
+      "a node rejoins peers that swapped addresses while it was down",
+      "renumbered",
+      276914638,
+      false,
+    ],
   ])("%s", { timeout: 120_000 }, (_, name, seed, isShort) => {
     const profile = PROFILES.find((candidate) => candidate.name === name)!;
     simulateCluster({ seed, profile, isShort });

@@ -82,6 +82,8 @@ export class AddressTurns {
   readonly #listening: Listening;
   readonly #active: ActiveDefinition;
   readonly #store: ReplicatedCib;
+  /** At the last turn, this node heard a DC and kept its addresses. */
+  #hasWaited = false;
 
   constructor(
     node: ThisNode,
@@ -100,40 +102,33 @@ export class AddressTurns {
   }
 
   reconcile(): void {
-    if (this.#node.now >= (this.nextDeadline() ?? Number.POSITIVE_INFINITY))
-      alternateAddresses(this.#node, this.#listening, this.#active, this.#store);
+    if (this.#node.now >= (this.nextDeadline() ?? Number.POSITIVE_INFINITY)) this.#turn();
   }
-}
 
-function alternateAddresses(
-  node: ThisNode,
-  listening: Listening,
-  activeDefinition: ActiveDefinition,
-  store: ReplicatedCib,
-): void {
-  const { out } = node;
-  // Quorum is not enough: this node may hear peers at new addresses but send to the old ones.
-  const isLed = isQuorate(node) && coordinatorOf(node) !== undefined;
-  if (isLed && store.isCurrent) {
-    // The file's addresses were not needed, or the DC would have committed them by now.
-    activeDefinition.turns = undefined;
-    switchAddresses(node, activeDefinition, undefined);
-    return;
+  #turn(): void {
+    const [node, active] = [this.#node, this.#active];
+    // Quorum is not enough: this node may hear peers at new addresses but send to the old ones.
+    const isLed = isQuorate(node) && coordinatorOf(node) !== undefined;
+    if (isLed && this.#store.isCurrent) {
+      // The file's addresses were not needed, or the DC would have committed them by now.
+      active.turns = undefined;
+      this.#hasWaited = false;
+      switchAddresses(node, active, undefined);
+      return;
+    }
+    if (!isLed && active.turns === 0) {
+      const message =
+        "too few other nodes answer at the addresses in the committed definition: this node tries them in turn with those in its own file";
+      node.out.push(note("warn", "moved", message));
+    }
+    // Always advance, even if the division rounds down.
+    const passed = Math.floor((node.now - this.#listening.until) / TURN_MS);
+    active.turns = 1 + Math.max(active.turns ?? 0, passed);
+    // A DC gets one more turn to bring this node up to date. It cannot if the replies go to the wrong addresses.
+    this.#hasWaited = isLed && !this.#hasWaited;
+    if (!this.#hasWaited)
+      switchAddresses(node, active, active.moved === undefined ? active.local.nodes : undefined);
   }
-  if (!isLed && activeDefinition.turns === 0) {
-    const message =
-      "too few other nodes answer at the addresses in the committed definition: this node tries them in turn with those in its own file";
-    out.push(note("warn", "moved", message));
-  }
-  // Always advance, even if the division rounds down.
-  const passed = Math.floor((node.now - listening.until) / TURN_MS);
-  activeDefinition.turns = 1 + Math.max(activeDefinition.turns ?? 0, passed);
-  if (!isLed)
-    switchAddresses(
-      node,
-      activeDefinition,
-      activeDefinition.moved === undefined ? activeDefinition.local.nodes : undefined,
-    );
 }
 
 function addressesOf({ nodes }: Pick<Definition, "nodes">, name: string): readonly string[] {

@@ -4,8 +4,9 @@ import type { Acknowledgement, Segment } from "../../wire/message.ts";
 import { ChannelReceiver } from "../channel/channel-receiver.ts";
 import { ChannelSender, type OutgoingSegment } from "../channel/channel-sender.ts";
 import { SegmentSize } from "../channel/segment-size.ts";
+import { canonical } from "../identity/origin-watch.ts";
 import type { MessagingContext } from "./messaging-context.ts";
-import type { RemotePeer } from "./remote-peer.ts";
+import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 
 /** Bytes of a segment's own fields at their largest, without the receiver's name. */
 const SEGMENT_FIELDS = 34;
@@ -105,13 +106,14 @@ export class PeerChannels {
     this.#arm(peer);
   }
 
-  segment(peer: RemotePeer, segment: Segment, link: number): void {
+  segment(peer: RemotePeer, segment: Segment, link: number, source: string): void {
     if (peer.status !== "up") return;
     if (peer.receiver === undefined || segment.stream > peer.receiver.stream) {
       peer.receiver = new ChannelReceiver(segment.stream);
     }
     if (segment.stream < peer.receiver.stream) return;
     peer.segmentLink = link;
+    peer.segmentSource = source;
     const { messages, acknowledgeNow } = peer.receiver.receive(segment, !this.#context.isStuck);
     const { now: at } = this.#context;
     for (const payload of messages) {
@@ -142,7 +144,22 @@ export class PeerChannels {
     const link = preferred?.hearsUs ? preferred : this.#context.pickLink(peer, 0);
     if (link === undefined) return;
     const state = peer.receiver.acknowledgement(!this.#context.isStuck);
-    this.#context.transmit(link, { kind: "acknowledgement", to, toIncarnation, ...state });
+    const message = { kind: "acknowledgement", to, toIncarnation, ...state } as const;
+    this.#context.transmit(link, message);
+    const source = this.#unverifiedSource(peer);
+    if (source !== undefined) this.#context.transmit(source, message);
+  }
+
+  /**
+   * The way back to the last segment's source, if the peer has not answered at its defined address. It may have
+   * moved while this node was down, and needs acknowledgements to deliver the definition that says so.
+   */
+  #unverifiedSource({ links, segmentLink, segmentSource }: RemotePeer): PeerLink | undefined {
+    const link = links[segmentLink];
+    if (this.#context.config.transport === "multicast") return undefined;
+    if (link?.address === undefined || link.answers) return undefined;
+    if (canonical(link.address) === canonical(segmentSource)) return undefined;
+    return { ...link, address: segmentSource };
   }
 
   /** Sends what the windows allow. */

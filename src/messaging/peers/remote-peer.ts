@@ -106,6 +106,7 @@ export class RemotePeer {
   dropsLarge = false;
   /** The link on which the last segment came: its acknowledgement goes back there. */
   segmentLink = 0;
+  segmentSource = "";
   acknowledgedAt: Instant = Number.NEGATIVE_INFINITY;
   group: GroupState;
   /** Times the round trip was measured since it came up. */
