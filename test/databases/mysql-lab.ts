@@ -67,7 +67,14 @@ export class MysqlLab extends ReplicatedLab {
 
   /** Every poll opens connections, which the servers count and log. */
   override until<T>(what: string, ask: () => Promise<T | undefined | false>): Promise<T> {
-    return super.until(what, async () => (await ask()) || (await sleep(150, undefined)));
+    const poll = async () => (await ask()) || (await sleep(150, undefined));
+    return super.until(what, poll).catch(async (error: Error) => {
+      for (const node of this.nodes) {
+        for (const query of DIAGNOSIS)
+          error.message += `\n${node.name}: ${JSON.stringify(await tryAsRoot(node, [query]))}`;
+      }
+      throw error;
+    });
   }
 
   async primary(nodes = this.nodes): Promise<LabNode> {
@@ -176,6 +183,14 @@ export class MysqlLab extends ReplicatedLab {
     return () => node.exec("nft", "delete table ip blocked");
   }
 }
+
+/** The facts by which a primary chooses its members. */
+const DIAGNOSIS = [
+  "SHOW GLOBAL VARIABLES WHERE Variable_name RLIKE '^(report_user|server_id|gtid_(executed|purged|.*_pos))$'",
+  "SHOW REPLICA STATUS",
+  "SELECT user, host, command, time, state FROM information_schema.processlist",
+  "SELECT User FROM mysql.user WHERE User LIKE 'paceline%'",
+];
 
 const READINESS = `SELECT count(*) AS readers FROM information_schema.processlist
   WHERE command LIKE 'Binlog Dump%' AND user LIKE 'paceline_%' AND NOT @@global.read_only`;
