@@ -11,6 +11,12 @@ describe("random edits of the definition", { timeout: 120_000 }, () => {
     expect(counts["edits refused or unanswered"] ?? 0).toBeLessThan(counts["edits"]! / 2);
   });
 
+  test("keep a group promoted while a running resource that joins it has no score yet", () => {
+    const counts: Record<string, number> = {};
+    simulateEdits({ seed: 282660589, counts });
+    expect(counts["changes: regroup"]).toBeGreaterThan(0);
+  });
+
   test("expose a planner that knows only the new definition", () => {
     const planner: EditRun["planner"] = ({ earlier, draining, ...definition }, ...rest) =>
       plan(definition, ...rest);

@@ -1,3 +1,4 @@
+import { isAsExpected, OCF } from "../../model/agents/exit-code.ts";
 import { addScores, INFINITY_SCORE, parseLooseScore } from "../../model/definition/score.ts";
 import { createPromotionNotifications } from "../actions/notify.ts";
 import {
@@ -155,17 +156,26 @@ function isDecided(ws: WorkingSet, clone: Resource, instance: Resource): boolean
 }
 
 /**
- * A new member of a promoted group sets its score on one node after the other. Until it is promoted too, the sums
- * say nothing about the nodes.
+ * A new member of a promoted group sets its score on one node after the other. Until it is promoted too, and has had
+ * the chance to set its score here, the sums say nothing about the nodes.
  */
 function isBeingCompleted(ws: WorkingSet, clone: Resource, instance: Resource): boolean {
   if (ws.definition.keepsPromotedGroup !== true || instance.assignment.sortIndex < 0) return false;
-  const members = instance.children.map(({ found }) => found);
-  return (
-    members.some(({ role }) => role === ROLE.promoted) &&
-    members.some(({ role }) => role !== ROLE.promoted) &&
-    members.every(({ failed }) => !failed) &&
-    isDecided(ws, clone, instance)
+  const members = instance.children;
+  const isPromoted = ({ found }: Resource): boolean => found.role === ROLE.promoted;
+  if (!members.some(isPromoted) || members.some(({ found }) => found.failed)) return false;
+  return members.every(isPromoted)
+    ? members.some((member) => isScoreDue(ws, member))
+    : isDecided(ws, clone, instance);
+}
+
+/** Whether a promoted member has a score only on other nodes, and has not been monitored in that role yet. */
+function isScoreDue(ws: WorkingSet, member: Resource): boolean {
+  const [node] = member.found.runningOn;
+  const hasScore = (each: Node): boolean => each.attributes.has(`master-${member.baseId}`);
+  if (node === undefined || hasScore(node) || !ws.nodes.some(hasScore)) return false;
+  return !member.found.histories[node.index]?.entries.some(
+    ({ record }) => record.intervalMs > 0 && isAsExpected(record.rc, OCF.runningPromoted),
   );
 }
 
