@@ -1,5 +1,5 @@
 import { hostname, networkInterfaces } from "node:os";
-import { canonical } from "../../messaging/identity/origin-watch.ts";
+import { canonical } from "../../messaging/peers/canonical-address.ts";
 import type { Definition } from "../../model/definition/definition.ts";
 import type { InterfaceState } from "../../model/network/network-state.ts";
 

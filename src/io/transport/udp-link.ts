@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import { networkInterfaces } from "node:os";
 import { errorText } from "../../core/error-text.ts";
-import { canonical } from "../../messaging/identity/origin-watch.ts";
+import { canonical } from "../../messaging/peers/canonical-address.ts";
 import type { Endpoint } from "../../messaging/peers/messaging-context.ts";
 
 /** A link whose sockets cannot be opened, or do not work any more, is tried again this often. */

@@ -4,6 +4,7 @@ import type { DropReason, OpenedFrame } from "../../wire/frame.ts";
 import type { FrameHeader } from "../../wire/frame-header.ts";
 import type { WireMessage } from "../../wire/message.ts";
 import { ADVERT_TYPE, decodeMessage } from "../../wire/message-codec.ts";
+import { canonical } from "../peers/canonical-address.ts";
 import type { Endpoint, MessagingContext } from "../peers/messaging-context.ts";
 
 /** How often a sender at an unexpected address is reported, and how often its defined address is pinged. */
@@ -190,15 +191,4 @@ function newNode(configured: ReadonlySet<string>): Known {
 
 function sameSet(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   return a.size === b.size && [...a].every((item) => b.has(item));
-}
-
-/** As the kernel writes it, and without the interface: IPv6 has many spellings. */
-export function canonical(address: string): string {
-  const [bare = ""] = address.split("%");
-  if (!bare.includes(":")) return bare;
-  try {
-    return new URL(`http://[${bare}]`).hostname;
-  } catch {
-    return bare;
-  }
 }

@@ -4,7 +4,7 @@ import type { Acknowledgement, Segment } from "../../wire/message.ts";
 import { ChannelReceiver } from "../channel/channel-receiver.ts";
 import { ChannelSender, type OutgoingSegment } from "../channel/channel-sender.ts";
 import { SegmentSize } from "../channel/segment-size.ts";
-import { canonical } from "../identity/origin-watch.ts";
+import { canonical } from "./canonical-address.ts";
 import type { MessagingContext } from "./messaging-context.ts";
 import type { PeerLink, RemotePeer } from "./remote-peer.ts";
 
