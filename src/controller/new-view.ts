@@ -11,6 +11,7 @@ import { beginReleaseWaits } from "./peers/release-waits.ts";
 import {
   awaitReturn,
   excuseLoss,
+  hasAnnouncedRestart,
   reconcileRestarts,
   unlessAnnounced,
 } from "./peers/restart-grace.ts";
@@ -83,7 +84,9 @@ function newView(parts: NodeParts, view: View): void {
     if (lost.reason === "left") status.setGoodbye(lost.node, lost.incarnation);
   }
   if (before !== undefined && view.joined.length > 0) {
-    parts.definition.active.resumeBalancing();
+    if (view.joined.every((name) => hasAnnouncedRestart(peers.restarts, name)))
+      parts.definition.active.pauseBalancing(node.cib);
+    else parts.definition.active.resumeBalancing();
     announcing.joined();
     parts.host.addresses.announcer.request(node.now, "join");
   }

@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import { scratchDirectory } from "../../src/tools/lab/at-end.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import { type Machine, MachineRoom, VIP } from "../acceptance/machines.ts";
@@ -88,7 +88,9 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
       await all("systemctl", "enable", "--quiet", "--now", "paceline");
       await settled(0);
       const file = "/etc/paceline/cluster.yaml";
-      await must(0, "sh", "-c", `echo '  work: { agent: dummy }' >>${file}`);
+      // As the release notes advise: without stickiness, a DC of 0.4 may move it during the upgrade.
+      const work = "work: { agent: dummy, meta: { resource-stickiness: 100 } }";
+      await must(0, "sh", "-c", `echo '  ${work}' >>${file}`);
       await must(0, "paceline", "config", "apply", "--yes", "--wait");
       await settled(0);
       const before = await until("one has the address", holder);
@@ -100,6 +102,10 @@ describe.skipIf(lacks(CONTAINERS, "mmdebstrap", GIT_HISTORY))(
     });
 
     test("an upgrade leaves running what runs, on every node", async () => {
+      onTestFailed(async () => {
+        for (const each of containers)
+          console.error(await each.must("journalctl", "-u", "paceline", "-o", "short-precise"));
+      });
       const at = await until("one has the address", holder);
       /** When and where it was started: a stop and a start would make another file. */
       const started = async (): Promise<string[]> =>

@@ -149,11 +149,15 @@ export function excuseLoss(node: ThisNode, restarts: Restarts, lost: LostNode): 
   return true;
 }
 
+export function hasAnnouncedRestart({ awaited }: Restarts, name: string): boolean {
+  return awaited.get(name)?.guardedUntil !== undefined;
+}
+
 /** Downgrades the membership's warning about a loss that was announced. */
-export function unlessAnnounced({ awaited }: Restarts, told: Note): Note {
+export function unlessAnnounced(restarts: Restarts, told: Note): Note {
   if (told.event !== "member-lost" || told.level !== "warn") return told;
   const name = String(told.fields?.["node"]);
-  if (awaited.get(name)?.guardedUntil === undefined) return told;
+  if (!hasAnnouncedRestart(restarts, name)) return told;
   return { ...told, level: "info", message: `${name} is away while its daemon restarts` };
 }
 
