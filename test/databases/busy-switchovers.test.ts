@@ -137,7 +137,7 @@ describe.each(ENGINES)("%s", (engine) => {
       await asRoot(primary, ["CREATE TABLE shop.orders (id INT PRIMARY KEY)"]);
       await db.verify("second");
       const alter =
-        "/* confidential */ ALTER TABLE shop.orders ADD note CHAR(9) DEFAULT 'confidential'";
+        "/* confidential */ ALTER TABLE shop.orders ADD note CHAR(20) DEFAULT 'confidential'";
       const statement: SlowStatement = {
         user: "root",
         lock: lockTable,
