@@ -151,7 +151,7 @@ async function runCluster(options: DrillOptions): Promise<DrillResult> {
     );
   }
   for (const problem of result.problems) say(`  FAILED ${problem}`);
-  if (result.problems.length > 0 || values.keep) {
+  if (result.problems.length > 0 || values.keep || result.counts["needless fencings"]) {
     const keepIn = join(tmpdir(), "paceline-drills", `${kind.name}-${seed}`);
     keepEvidence(result.evidence, keepIn);
     const args = [

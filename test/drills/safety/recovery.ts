@@ -104,6 +104,14 @@ async function followAdvice(room: MachineRoom, operator: Operator): Promise<void
   for (const machine of room.machines) {
     const { stdout } = await machine.node.paceline("status");
     room.note(`status on ${machine.name}:\n${stdout}`);
+    // A blackout in the middle of a reboot leaves its target off. `node recover` is advised only if that cannot start.
+    const wanted = room.machine(/start (node\d); to continue without it/.exec(stdout)?.[1]);
+    if (wanted?.isSwitchedOn === false) {
+      room.note(`the operator switches ${wanted.name} on`);
+      wanted.isSwitchedOn = true;
+      room.count("waits for an operator");
+      return;
+    }
     const command = DOCUMENTED_COMMANDS.map((each) => each.exec(stdout)?.[1]).find(Boolean);
     if (command !== undefined && (await operator.run(machine, [...command.split(" "), "--yes"]))) {
       room.count("waits for an operator");
