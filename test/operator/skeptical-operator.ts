@@ -36,7 +36,6 @@ export class SkepticalOperator {
       else yield* this.#change(oneOf(OTHERS, this.#random));
     }
     for (const node of this.#off) this.#site.boot(node);
-    this.#off.clear();
     yield* waitFor(this.#site, PATIENCE_MS, () =>
       this.#site.names.every((each) => this.#site.hasDaemon(each)),
     );
@@ -47,6 +46,8 @@ export class SkepticalOperator {
       "resource clear replicas",
     ];
     for (const node of this.#site.names) yield* this.#expect(`node online ${node} --wait 2min`, 0);
+    // Only now, because a daemon that has just started does not answer commands yet.
+    this.#off.clear();
     for (const command of undo) yield* this.#ask(command);
     yield* this.#expect("wait 2min --redundant", 0);
   }
