@@ -208,6 +208,11 @@ function migrationNodes(action: PlanAction): readonly string[] {
   return [...new Set([action.node, ...ends])].filter((node) => node !== undefined);
 }
 
+/** The nodes whose promotion a notification announces. Their agents prepare for it, and may still withdraw. */
+function candidatesOf({ notify, meta }: PlanAction): string | undefined {
+  return notify === "pre-promote" ? meta?.["notify_promote_uname"] : undefined;
+}
+
 function isSameWork(a: PlanAction, b: PlanAction): boolean {
   if (a.kind !== b.kind || a.operation !== b.operation || a.node !== b.node) return false;
   if (a.kind === "fence") return true;
@@ -216,6 +221,7 @@ function isSameWork(a: PlanAction, b: PlanAction): boolean {
     a.intervalMs === b.intervalMs &&
     a.digest === b.digest &&
     a.notify === b.notify &&
+    candidatesOf(a) === candidatesOf(b) &&
     migrationEnd(a, "target") === migrationEnd(b, "target") &&
     a.expectedRc === b.expectedRc
   );
