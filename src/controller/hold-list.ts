@@ -7,7 +7,7 @@ import {
 import { isActing } from "./contracts/node-facts.ts";
 import type { NodeOrder } from "./contracts/node-message.ts";
 import { activates } from "./fencing/overlaps.ts";
-import { type HoldRules, holdActions, waitFor } from "./holds/hold-rules.ts";
+import { type HoldRules, holdActions, holdMoves, waitFor } from "./holds/hold-rules.ts";
 import { shutdownsWait } from "./leadership/wind-down.ts";
 import type { NodeParts } from "./node-parts.ts";
 import { quorumWait } from "./peers/lost-quorum.ts";
@@ -50,10 +50,12 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
         : { nodes: [], until: coordinator.pacedUntil },
   },
   input: {
-    NO_MOVES: ({ node, peers, planning }) => {
-      const wait = waitFor(unadmittedMembers(node, peers.ownReport, planning.coordinator.status));
-      return wait && { ...wait, apply: (status) => ({ ...status, staysPut: true }) };
-    },
+    NO_MOVES: ({ node, peers, planning }) =>
+      holdMoves(unadmittedMembers(node, peers.ownReport, planning.coordinator.status)),
+    UNPROBED: ({ planning: { coordinator } }) =>
+      holdMoves(
+        coordinator.status.memberNames().filter((name) => coordinator.status.get(name)?.unprobed),
+      ),
     BLOCKED: (parts, policy) => parts.blocks.wait(policy, allRemnants(parts, policy)),
     RETRYING: ({ retries }, policy) => retries.wait(policy),
     COUNTED_OFF: ({ fencing }) => fencing.returned.wait(),

@@ -84,9 +84,8 @@ function newView(parts: NodeParts, view: View): void {
     if (lost.reason === "left") status.setGoodbye(lost.node, lost.incarnation);
   }
   if (before !== undefined && view.joined.length > 0) {
-    if (view.joined.every((name) => hasAnnouncedRestart(peers.restarts, name)))
-      parts.definition.active.pauseBalancing(node.cib);
-    else parts.definition.active.resumeBalancing();
+    if (!view.joined.every((name) => hasAnnouncedRestart(peers.restarts, name)))
+      parts.definition.active.resumeBalancing();
     announcing.joined();
     parts.host.addresses.announcer.request(node.now, "join");
   }

@@ -208,9 +208,9 @@ function migrationNodes(action: PlanAction): readonly string[] {
   return [...new Set([action.node, ...ends])].filter((node) => node !== undefined);
 }
 
-/** The nodes whose promotion a notification announces. Their agents prepare for it, and may still withdraw. */
-function candidatesOf({ notify, meta }: PlanAction): string | undefined {
-  return notify === "pre-promote" ? meta?.["notify_promote_uname"] : undefined;
+/** The nodes whose start, stop, promotion or demotion a notification is about. */
+function announcedNodes({ meta }: PlanAction): string | undefined {
+  return meta?.[`notify_${meta["notify_operation"]}_uname`];
 }
 
 function isSameWork(a: PlanAction, b: PlanAction): boolean {
@@ -221,7 +221,7 @@ function isSameWork(a: PlanAction, b: PlanAction): boolean {
     a.intervalMs === b.intervalMs &&
     a.digest === b.digest &&
     a.notify === b.notify &&
-    candidatesOf(a) === candidatesOf(b) &&
+    announcedNodes(a) === announcedNodes(b) &&
     migrationEnd(a, "target") === migrationEnd(b, "target") &&
     a.expectedRc === b.expectedRc
   );

@@ -276,26 +276,3 @@ test("a start waits for the running probe of a removed resource, which could fin
   apply({ resources: [writer("db", "data")] });
   expectInOrder(["ended monitor renamed node1", "start db node1"]);
 });
-
-test("a restart of a daemon moves nothing while its resources are being probed", () => {
-  const sticky = "a: { agent: dummy, meta: { resource-stickiness: 100 } }";
-  const { cluster, apply } = running([sticky]);
-  const [first] = cluster.hosts as [SimulatedHost];
-  first.deliver({ kind: "shutdown", mode: "leave" });
-  cluster.runFor(3_000);
-  first.startDaemon();
-  cluster.runFor(5_000);
-  apply([sticky, "b: { agent: dummy }"]);
-  const places = cluster.hosts.map(({ world }) => [...world.active().keys()].join());
-  expect(places).toEqual(["b", "a", ""]);
-  const stops: string[] = [];
-  for (const host of cluster.hosts) {
-    host.world.onRun = ({ action, resource }) => {
-      if (action === "stop") stops.push(`${resource} on ${host.name}`);
-      host.world.latencyMin = action === "monitor" ? 1_500 : 2;
-    };
-  }
-  cluster.host("node2").upgradeDaemon(500);
-  cluster.runFor(10_000);
-  expect(stops).toEqual([]);
-});

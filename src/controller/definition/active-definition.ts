@@ -143,11 +143,6 @@ export class ActiveDefinition {
     return { changed: true, notes: [] };
   }
 
-  pauseBalancing({ overrides }: Cib): void {
-    this.#cache = undefined;
-    this.#pause.begin(overrides);
-  }
-
   resumeBalancing(): void {
     if (this.#cache?.policy.pausesBalancing) this.#cache = undefined;
     this.#pause.end();

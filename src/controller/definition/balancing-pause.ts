@@ -3,8 +3,8 @@ import type { Override } from "../../model/cluster/cib.ts";
 /**
  * Without stickiness, the planner moves running resources to even out their number per node. After an edit, a failed
  * start or a second plan would thus move unrelated resources, unannounced. Balancing therefore pauses from an edit
- * until a node joins, or enters or leaves standby. It also pauses when a daemon returns from a restart, because its
- * resources count as stopped until they are probed. Every node tracks the pause, because it may become the DC.
+ * until a node joins, or enters or leaves standby. A daemon that returns from an announced restart does not count as
+ * joining. Every node tracks the pause, because it may become the DC.
  */
 export class BalancingPause {
   #standby: string | undefined;

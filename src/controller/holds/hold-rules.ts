@@ -74,6 +74,12 @@ export function holdActions(
   return wait && { ...wait, covers };
 }
 
+/** The same for moves: every active resource gets an infinite stickiness. */
+export function holdMoves(nodes: Iterable<string>): InputWait | undefined {
+  const wait = waitFor(nodes);
+  return wait && { ...wait, apply: (status) => ({ ...status, staysPut: true }) };
+}
+
 /** The functions of one stage with their codes, in order. */
 export function entriesOf<Key extends string, Value>(table: Record<Key, Value>): [Key, Value][] {
   return Object.entries(table) as [Key, Value][];

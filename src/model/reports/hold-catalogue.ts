@@ -97,6 +97,12 @@ export const HOLDS = {
     reason: "A move to a node that has not had quorum would stop a resource and not start it.",
     waitsFor: ({ nodes }) => `${nodes} to join a quorum before anything moves`,
   },
+  UNPROBED: {
+    stage: "input",
+    reason:
+      "The resources of a restarted daemon count as stopped until they are probed, so others could move away and back.",
+    waitsFor: ({ nodes }) => `${nodes} to probe its resources before anything moves`,
+  },
   BLOCKED: {
     stage: "input",
     reason:

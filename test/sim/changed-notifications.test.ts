@@ -31,3 +31,27 @@ test("a node is notified of its own promotion although it still runs the notific
   cluster.runFor(20_000);
   expect(seen).toEqual(["notify node1", "notify node2", "promote"]);
 });
+
+test("a node is notified of a stop although it still runs the notification of another node's stop", () => {
+  const { cluster } = smallCluster(1, profileOf("calm", 3), () =>
+    smallDefinition(NAMES, { resources }),
+  );
+  const standby = (target: string): void => {
+    const override = { id: `standby:${target}`, kind: "standby", target, author: "ann" } as const;
+    cluster.host("node3").request({ method: "override-set", override }, () => {});
+  };
+  cluster.startAll();
+  cluster.runFor(5_000);
+  const seen: string[] = [];
+  const { world } = cluster.host("node3");
+  world.onRun = ({ action, env }) => {
+    world.latencyMin = action === "notify" ? 3_000 : 2;
+    if (env["OCF_RESKEY_CRM_meta_notify_type"] === "pre")
+      seen.push(`${env["OCF_RESKEY_CRM_meta_notify_stop_uname"]?.trim()}`);
+  };
+  standby("node1");
+  cluster.runFor(500);
+  standby("node2");
+  cluster.runFor(20_000);
+  expect(seen).toEqual(["node1", "node1 node2"]);
+});
