@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { git, ROOT } from "../../src/tools/build/checkout.ts";
 import { transpile } from "../../src/tools/build/transpile.ts";
 
@@ -41,7 +41,8 @@ export async function setup(): Promise<void> {
 }
 
 async function build({ commit, directory }: ReleasedBuild): Promise<void> {
-  const work = `${directory}.partial`;
+  // Node.js runs no TypeScript below node_modules, and the build needs that since 0.5.
+  const work = join(ROOT, "dist-release", `build-${commit}`);
   rmSync(work, { recursive: true, force: true });
   mkdirSync(work, { recursive: true });
   const archive = execFileSync("git", ["-C", ROOT, "archive", commit], { maxBuffer: 2 ** 28 });
@@ -55,5 +56,6 @@ async function build({ commit, directory }: ReleasedBuild): Promise<void> {
   // 0.2 bundles its daemon with this script; 0.1 has no bundle.
   const bundler = join(work, "test/package/bundle.sh");
   if (existsSync(bundler)) execFileSync(bundler, { cwd: work });
+  mkdirSync(dirname(directory), { recursive: true });
   renameSync(work, directory);
 }
