@@ -10,6 +10,7 @@ import { runEditCampaign } from "./edit-campaign.ts";
 import { runLinkCampaign, selectCases, traceLinkCase } from "./links/link-campaign.ts";
 import { OPERATOR_PROFILES, type OperatorProfile } from "./operator-profiles.ts";
 import { simulateOperator } from "./operator-simulation.ts";
+import { profilesOfSeed } from "./profile-shares.ts";
 import { PROFILES } from "./profiles.ts";
 import { readArguments, replayCommand } from "./replay.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
@@ -31,7 +32,7 @@ Runs whole clusters on virtual time under faults, and checks invariants after ev
 --seeds N   so many seeds of every profile (100)
 --for S     stops after so many seconds for each profile, whatever the number of seeds
 --short     faults for a shorter time, as the tests do; seeds mean something else then
---faults N  one seed of every profile after another, until so many faults have been injected
+--faults N  one seed after another, until so many faults have been injected; slow profiles skip some seeds
 --nodes N   loses one node of N, and the DC of N: how long until it is missed, and until the others act
 --edits N   at least so many random edits of the definition, a third of them during a fault
 --links N   judges availability under broken links: all cases, the I-th of N parts, or a sample of N
@@ -105,7 +106,7 @@ function runUntilFaults(profiles: readonly AnyProfile[], from: number, wanted: n
   let [seed, faults, failed] = [from, 0, 0];
   for (; faults < wanted && failed < FAILURES_MAX; seed++) {
     const before = faults + failed;
-    for (const profile of profiles) {
+    for (const profile of profilesOfSeed(profiles, seed)) {
       try {
         faults += simulate({ seed, profile, isShort: false }).cluster.faults;
       } catch (error) {
