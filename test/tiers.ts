@@ -46,7 +46,7 @@ export const SUITES = {
   process: [
     "{agents,bench,cli,daemon,fuzz,io,package,release,tools}/**/*",
     "core/posix-pattern",
-    "drivers/data-owner",
+    "drivers/{data-owner,overwritten-file}",
     "interop/{cib-check,cib-forms}",
     "monitoring/ready-made",
     // These turn off V8's optimizers for their process.

@@ -11,6 +11,10 @@ for (const engine of ENGINES) {
       const db = new MysqlLab(engine);
       const primary = await db.start();
       const [member, other] = db.others(primary);
+      // After this restart, the next one has nothing new to write into the label.
+      await db.standby(member);
+      await succeed(member.paceline("node", "online", member.name));
+      await db.verify("restarted");
       await db.standby(member);
       await succeed(onHost(member, `cp -a ${DATA} /var/log/backup`));
       await succeed(member.paceline("node", "online", member.name));

@@ -90,7 +90,12 @@ export class DataOwner {
 
   /** Atomic and durable. An unchanged file needs no free space. */
   store(path: string, text: string): void {
-    if (!existsSync(path) || this.read(path) !== text) this.#replace(path, text, () => true);
+    if (!existsSync(path) || this.read(path) !== text) this.renew(path, text);
+  }
+
+  /** Like `store`, but always creates a new file. */
+  renew(path: string, text: string): void {
+    this.#replace(path, text, () => true);
   }
 
   /** Leaves an existing file alone. */

@@ -10,6 +10,7 @@ import { isFull } from "../common/data-owner.ts";
 import { succeeds } from "../common/driver-attempts.ts";
 import { provideDirectory } from "../common/owned-directories.ts";
 import { withOutputTo } from "../common/runtime-files.ts";
+import { markStarted } from "./copies/copy-label.ts";
 import type { PostgresqlHost } from "./host/postgresql-host.ts";
 import { RUN_NAMES } from "./host/postgresql-host.ts";
 import { measureReplication } from "./review/replication-measures.ts";
@@ -90,6 +91,8 @@ async function launch(host: PostgresqlHost, peers: readonly Peer[]): Promise<voi
   for (const path of [SOCKET_DIRECTORY, ...runtimeDirectories(values).filter(isVolatile)])
     await provideDirectory(owner, path, { runNames: RUN_NAMES, named, mode: "2775" });
   removeUnusedPlaceholders(host);
+  // A full disk must not prevent the attempt.
+  await succeeds(() => markStarted(host));
   owner.touch(`${data}/standby.signal`);
   owner.act(() => rmSync(`${data}/postmaster.pid`, { force: true }));
   const options = [

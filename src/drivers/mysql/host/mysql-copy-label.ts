@@ -1,14 +1,12 @@
 /* `paceline.id` identifies a data directory as one copy of one generation (rule 6), and holds what is known about it. */
 import { randomBytes } from "node:crypto";
-import { existsSync, statSync } from "node:fs";
-import { runBlocking } from "../../../io/process/start-process.ts";
+import { existsSync } from "node:fs";
 import { type CopyId, type DatabaseRecord, nodeOf } from "../../../replication/database-record.ts";
 import { readText, rmSync } from "../../common/as-owner.ts";
+import { describeFile, isOverwritten } from "../../common/overwritten-file.ts";
 import type { MysqlHost } from "./mysql-host.ts";
 
 export const LABEL_FILE = "paceline.id";
-/** The longest time between the creation of the label and the write to it. */
-const WRITE_SECONDS = 10;
 /** The engines' backup tools leave one of these in a backup, which has no label. */
 const BACKUP_FILES = ["mariadb_backup_checkpoints", "xtrabackup_checkpoints"];
 
@@ -34,36 +32,16 @@ export interface StoredLabel {
   readonly voided?: string;
 }
 
-const cache = new Map<string, { readonly version: string; readonly value: string }>();
-
-/** Unlike Node.js, stat(1) shows when the birth time is unknown, as 0. */
-function describeFile(path: string, format: string, change = ""): string {
-  const { dev, ino, birthtimeNs } = statSync(path, { bigint: true });
-  const version = `${dev}.${ino}.${birthtimeNs}.${change}`;
-  if (cache.get(format)?.version !== version)
-    cache.set(format, {
-      version,
-      value: runBlocking(["stat", "-Lc", format, path]).toString().trim(),
-    });
-  return cache.get(format)!.value;
-}
-
 /** Tells a data directory from a backup of it. */
 export function fingerprint(directory: string): string | undefined {
   const path = [`${directory}/ibdata1`, `${directory}/mysql`].find(existsSync);
   return path && describeFile(path, "%i.%W");
 }
 
-/**
- * A backup that is copied over the files keeps their inodes, and so the fingerprint. But the label is a new file at
- * every start, and the agent never writes to it again.
- */
+/** A backup that is copied over the files keeps the fingerprint. */
 function wasOverwritten({ data }: MysqlHost): boolean {
-  if (BACKUP_FILES.some((name) => existsSync(`${data}/${name}`))) return true;
-  const path = `${data}/${LABEL_FILE}`;
-  const times = describeFile(path, "%W %Y", `${statSync(path).mtimeMs}`);
-  const [born = 0, written = 0] = times.split(" ").map(Number);
-  return born > 0 && (written < born || written > born + WRITE_SECONDS);
+  const isBackup = BACKUP_FILES.some((name) => existsSync(`${data}/${name}`));
+  return isBackup || isOverwritten(`${data}/${LABEL_FILE}`);
 }
 
 /** Also returns a label that is not valid. */
@@ -85,10 +63,22 @@ export function ownLabel(host: MysqlHost): StoredLabel | undefined {
   return isOwn && !wasOverwritten(host) ? label : undefined;
 }
 
+/** Writes nothing if the label has these facts already. */
 export function amendLabel(host: MysqlHost, facts: Partial<StoredLabel>): void {
+  const text = amendedText(host, facts);
+  if (text !== undefined) host.owner.store(`${host.data}/${LABEL_FILE}`, text);
+}
+
+/** For each start of the server. The new file tells the directory from any backup of it that was taken before. */
+export function renewLabel(host: MysqlHost, facts: Partial<StoredLabel>): void {
+  const text = amendedText(host, facts);
+  if (text !== undefined) host.owner.renew(`${host.data}/${LABEL_FILE}`, text);
+}
+
+function amendedText(host: MysqlHost, facts: Partial<StoredLabel>): string | undefined {
   const label = storedLabel(host);
   // A new file would make an overwritten label valid again.
-  if (label !== undefined && !wasOverwritten(host)) store(host, host.data, { ...label, ...facts });
+  return label === undefined || wasOverwritten(host) ? undefined : textOf({ ...label, ...facts });
 }
 
 /** Makes a directory a new copy. */
@@ -103,14 +93,10 @@ export function writeLabel(
   // In this order, so that an interruption cannot make the old label valid.
   for (const name of [LABEL_FILE, ...BACKUP_FILES])
     host.owner.act(() => rmSync(`${directory}/${name}`, { force: true }));
-  store(host, directory, {
-    format: 1,
-    generation,
-    copy,
-    fingerprint: mark,
-    timeline,
-    restoredAfter,
-  });
+  host.owner.store(
+    `${directory}/${LABEL_FILE}`,
+    textOf({ format: 1, generation, copy, fingerprint: mark, timeline, restoredAfter }),
+  );
   return copy;
 }
 
@@ -119,6 +105,6 @@ export function shortId(copy: CopyId): string {
   return copy.slice(copy.lastIndexOf("/") + 1);
 }
 
-function store({ owner }: MysqlHost, directory: string, label: StoredLabel): void {
-  owner.store(`${directory}/${LABEL_FILE}`, Buffer.from(JSON.stringify(label)).toString("latin1"));
+function textOf(label: StoredLabel): string {
+  return Buffer.from(JSON.stringify(label)).toString("latin1");
 }

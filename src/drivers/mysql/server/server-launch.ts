@@ -10,7 +10,7 @@ import { agentAccountStatements } from "../accounts/agent-account.ts";
 import { passwordDigest, startStatements } from "../accounts/replication-accounts.ts";
 import { SERVER_ID_COUNT, SERVER_IDS } from "../gtids/mariadb-gtids.ts";
 import { SERVER_PREFIX } from "../gtids/mysql-gtids.ts";
-import { amendLabel, ownLabel, type StoredLabel, shortId } from "../host/mysql-copy-label.ts";
+import { ownLabel, renewLabel, type StoredLabel, shortId } from "../host/mysql-copy-label.ts";
 import type { MysqlHost } from "../host/mysql-host.ts";
 import { LOG_DIRECTORY, provideDirectory } from "../host/server-directories.ts";
 import {
@@ -96,7 +96,7 @@ export async function launch(host: MysqlHost, discardsTail: boolean): Promise<vo
   files.remember("server-files");
   files.remember("launch-password", digest);
   host.setRole("launched");
-  amendLabel(host, { serverId: facts.serverId, wasPrimary: false, isTruncating: discardsTail });
+  renewLabel(host, { serverId: facts.serverId, wasPrimary: false, isTruncating: discardsTail });
   const program = host.withOptionFiles(
     host.program,
     ...asArguments(parameters),

@@ -10,6 +10,7 @@ import {
 } from "../../../replication/database-record.ts";
 import type { CopyLabel } from "../../../replication/replication-steps.ts";
 import { readText, rmSync, syncPath, writeFileSync } from "../../common/as-owner.ts";
+import { isOverwritten } from "../../common/overwritten-file.ts";
 import type { PostgresqlHost } from "../host/postgresql-host.ts";
 import { isRecovering, needsRecovery } from "../restore/archive-recovery.ts";
 
@@ -19,6 +20,8 @@ const STANDBY_MARK = "paceline.standby";
 const FORK_MARK = "paceline.forked";
 /** `COPY TIMELINE` */
 const CHECK_MARK = "paceline.checked";
+/** It names the copy, and is a new file at every start. */
+const START_MARK = "paceline.started";
 
 /**
  * Tells a data directory from a backup of it, which contains the same label. Where the birth time is unknown,
@@ -46,13 +49,12 @@ export function isHalfRewound(host: PostgresqlHost): boolean {
 }
 
 export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLabel | undefined {
-  const [generation, copy = "", mark = "", timeline] =
-    readText(`${host.data}/${LABEL_FILE}`)?.trim().split(" ") ?? [];
+  const [generation, copy = "", mark = "", timeline] = labelFields(host);
   if (generation !== record.generation || nodeOf(copy) !== host.settings.self) return undefined;
   if (mark !== fingerprint(host, host.data) || isHalfRewound(host)) return undefined;
   // A restore in place brings the label back.
   const isRestored = host.dataHas("recovery.signal") || isRecovering(host);
-  if (isRestored && record.timeline !== 0) return undefined;
+  if ((isRestored && record.timeline !== 0) || isOverwrittenStandby(host, copy)) return undefined;
   // A copy is recorded only after its first start, so this is a backup that was restored in place.
   const isRecorded = record.timeline !== 0 && [record.primary, ...record.members].includes(copy);
   const [checked, checkedTimeline] = readText(`${host.data}/${CHECK_MARK}`)?.split(" ") ?? [];
@@ -67,6 +69,26 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
           readText(`${host.data}/${FORK_MARK}`)?.trim() === copy ||
           checkPromotion(host, copy === record.primary),
       };
+}
+
+function labelFields({ data }: PostgresqlHost): string[] {
+  return readText(`${data}/${LABEL_FILE}`)?.trim().split(" ") ?? [];
+}
+
+/**
+ * A backup of a stopped server has no `backup_label`, and keeps the fingerprint if it is copied over the files. Only a
+ * standby is judged: any other directory may have been recovered by hand, and hold commits that no other copy has.
+ */
+function isOverwrittenStandby(host: PostgresqlHost, copy: CopyId): boolean {
+  const names = (mark: string): boolean => readText(`${host.data}/${mark}`)?.trim() === copy;
+  if (!host.dataHas("standby.signal") || names(FORK_MARK)) return false;
+  return names(START_MARK) && isOverwritten(`${host.data}/${START_MARK}`);
+}
+
+/** Call before each start of the server, and before `standby.signal` is created. */
+export function markStarted(host: PostgresqlHost): void {
+  const [, copy] = labelFields(host);
+  if (copy !== undefined) host.owner.renew(`${host.data}/${START_MARK}`, copy);
 }
 
 /**
