@@ -276,3 +276,13 @@ test("a start waits for the running probe of a removed resource, which could fin
   apply({ resources: [writer("db", "data")] });
   expectInOrder(["ended monitor renamed node1", "start db node1"]);
 });
+
+test("a resource that is changed before its first probe is not probed while its predecessor stops", () => {
+  const { cluster, apply, expectInOrder } = changeoverCluster({
+    resources: [writer("db", "data"), writer("old", "other")],
+  });
+  apply({ resources: [writer("db", "data"), writer("new", "other")] });
+  cluster.runFor(STOP_MS / 2);
+  apply({ resources: [writer("new", "data"), writer("db", "other")] });
+  expectInOrder(["ended stop db node1", "monitor new node1"]);
+});

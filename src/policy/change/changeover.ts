@@ -31,7 +31,8 @@ interface Generation {
  *
  * 1. It stops in the order of the definition that it was started with. Its former dependents restart for that.
  *    This does not apply if a rule has changed its parameters, since that may happen long after the order ended.
- * 2. Resources that are new or changed since then start only after that stop, and new ones are not probed before it.
+ * 2. Resources that are new or changed since then start only after that stop. Unless they were active already, they
+ *    are not probed before it either, since the probe could find the leaver.
  * 3. If it cannot be stopped, its possible successors are blocked (`newcomers.ts`). The others proceed.
  *
  * All of this follows from the nodes' status and the stored definitions, so any DC reaches the same result at any time.
@@ -40,6 +41,7 @@ export class Changeover {
   readonly #ws: WorkingSet;
   readonly #generations = new Map<EarlierPolicy, Generation>();
   readonly #stopping = new Set<Copy>();
+  readonly #copiesById = new Map<string, Copy[]>();
   /** Maps a leaver that cannot stop to the instance that prevents it, which may be itself. */
   readonly #obstacles = new Map<Copy, Copy>();
 
@@ -62,7 +64,7 @@ export class Changeover {
     const ws = this.#ws;
     const leavers = copies.filter(({ fate }) => fate !== "kept");
     if (leavers.length === 0) return;
-    const byId = new Map<string, Copy[]>();
+    const byId = this.#copiesById;
     for (const copy of copies) byId.set(copy.id, [...(byId.get(copy.id) ?? []), copy]);
     for (const leaver of leavers) {
       const origin = originOf(ws, leaver.id, leaver);
@@ -138,7 +140,8 @@ export class Changeover {
         this.#delayStarts(first, id, flags);
         // If removed resources keep running, a probe may adopt one under its new name.
         const mayAdopt = !this.#ws.options.stopOrphanResources && !first.is(ACT.runnable);
-        if (newcomers.hasNewName(id) && !mayAdopt) this.#delayProbes(first, id, flags);
+        const isNew = newcomers.hasNewName(id) || !this.#copiesById.has(id);
+        if (isNew && !mayAdopt) this.#delayProbes(first, id, flags);
       }
     };
     const removed = leavers.filter(({ fate }) => fate === "removed");
