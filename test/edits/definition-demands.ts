@@ -41,6 +41,10 @@ export class Demands {
     return JSON.stringify(["nodes", "messaging", "quorum"].map((section) => this.#draft[section]));
   }
 
+  get delaysOperations(): boolean {
+    return this.text.includes("start-delay:");
+  }
+
   get fencesOnFailure(): boolean {
     return this.text.includes("on-fail: fence");
   }
