@@ -5,6 +5,7 @@ import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import { GIT_HISTORY, RELEASE_0_3, RELEASE_0_4, setup } from "../support/released-build.ts";
 import { ExampleLab } from "./example-lab.ts";
 import {
+  cli,
   command,
   cutReplication,
   driverPid,
@@ -75,6 +76,14 @@ describe.skipIf(lacks(NAMESPACES, "/usr/bin/redis-server", GIT_HISTORY))(
       primary.start();
       await verify();
       await failOver(upgraded, primary, old);
+    });
+
+    test("starts after a reboot with the files that CONFIG REWRITE has saved under 0.4", async () => {
+      const { nodes, verify } = await startRelease();
+      for (const node of nodes) expect(await cli(node, "CONFIG REWRITE")).toBe("OK");
+      await Promise.all(nodes.map((node) => node.crash()));
+      for (const node of nodes) node.start();
+      await verify();
     });
 
     test.each([RELEASE_0_3, RELEASE_0_4])(
