@@ -1,4 +1,4 @@
-/** The profiles of the operator have no fixed seeds. With this many, each takes about as long as another profile. */
+/** The profiles of the operator have no fixed seeds, and are among the slowest. */
 const OPERATOR_SEEDS = 15;
 
 /**
