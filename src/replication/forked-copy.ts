@@ -1,4 +1,4 @@
-/* A copy on a timeline that was begun by hand. Its data stays in place until an operator chooses between it and the others. */
+/* A copy that was promoted or restored by hand. Its data stays in place until an operator chooses between it and the others. */
 import { agentMessage } from "../model/agents/agent-message.ts";
 import { offerChoice } from "./data-actions.ts";
 import { type DatabaseInstance, SCORE } from "./database-instance.ts";
@@ -44,7 +44,7 @@ export function* holdFork(db: DatabaseInstance): Procedure {
     readable: "",
     problem: agentMessage(
       "COPY_DIVERGED",
-      "this copy was promoted by hand, or followed one that was, so its commits may differ from those of the others",
+      "this copy was promoted by hand, followed one that was, or was overwritten with a backup, so its commits may differ from those of the others",
       `${keep}; to set it aside: ${discard}`,
     ),
   });

@@ -24,7 +24,7 @@ export function* serveReinit(db: DatabaseInstance): Procedure<boolean> {
 function* begin(db: DatabaseInstance, acceptsLoss: boolean): Procedure<string | undefined> {
   const { resource, self } = db.settings;
   if (db.forkedCopy !== undefined && !acceptsLoss)
-    return `refused it was promoted by hand, and may have commits that no other copy has | paceline resource reinit ${resource} ${self} --accept-loss`;
+    return `refused it was promoted by hand or overwritten with a backup, and may have commits that no other copy has | paceline resource reinit ${resource} ${self} --accept-loss`;
   const source = yield* findPrimary(db);
   if (source === undefined) return "refused there is no primary to copy | paceline status";
   yield* step("forget", "job-failed");

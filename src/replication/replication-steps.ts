@@ -86,7 +86,7 @@ export interface CopyLabel {
   readonly checkedTimeline?: number | undefined;
   /** A restored backup that must replay its archive before it can start as a standby. */
   readonly needsRecovery?: boolean;
-  /** It is on a timeline that somebody else has begun, and may have commits that the others lack. */
+  /** It was promoted or restored by hand, and may have commits that the others lack. */
   readonly isForked?: boolean;
   /** It crashed as a primary. Only its next start can discard the commits that were in progress. */
   readonly hasUndecidedTail?: boolean;

@@ -73,7 +73,8 @@ export function mostAdvanced({ engine }: ReplicaGroup, peers: readonly Peer[]): 
   );
 }
 
-const FORKED = "a copy was promoted by hand, and may have commits that the others lack";
+const FORKED =
+  "a copy was promoted by hand or overwritten with a backup, so its commits may differ from those of the others";
 
 /** A copy that was promoted by hand has raised the floor to its own timeline, which no other copy can reach. */
 export function isHeldForFork({ engine, record }: ReplicaGroup): boolean {
@@ -109,7 +110,7 @@ function absence({ engine }: ReplicaGroup, { name, phase, backlog }: Peer): stri
   const states: Partial<Record<Peer["phase"], string>> = {
     offline: "is unreachable",
     replaced: "no longer has its data",
-    forked: "was promoted by hand",
+    forked: "was promoted by hand or overwritten with a backup",
     starting: "is not ready yet",
     voted: `has lost ${engine.logName}`,
   };

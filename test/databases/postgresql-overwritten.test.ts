@@ -38,4 +38,44 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
       expect.stringContaining(`/${member.name}/`),
     ]);
   });
+
+  test("promotes no primary that was overwritten with a copy of its stopped directory", async () => {
+    const db = new PostgresqlLab();
+    db.start();
+    const primary = await db.verify("first");
+    const [member] = db.others(primary);
+    const crashAll = () => Promise.all(db.nodes.map((node) => node.crash()));
+    for (const { name } of db.others(primary))
+      await succeed(primary.paceline("resource", "ban", "db", name, "--role", "Promoted"));
+    // A stop by the cluster would leave a standby.
+    await crashAll();
+    await succeed(onHost(primary, `cp -a ${DATA} ${BACKUP}`));
+    db.start();
+    expect(await db.verify("after-the-backup")).toBe(primary);
+    await succeed(primary.paceline("resource", "clear", "db"));
+
+    await crashAll();
+    await succeed(onHost(primary, `cp -aT ${BACKUP} ${DATA}`));
+    db.start();
+    await db.problem(primary, "or was overwritten with a backup");
+    await db.until("the replica can be chosen", async () => {
+      const choice = ["resource", "choose-data", "db", member.name, "--accept-loss"];
+      return (await primary.paceline(...choice)).code === 0;
+    });
+    await db.verify("chosen");
+    expect(setAside(primary, "replaced")).toHaveLength(1);
+  });
+
+  test("starts no server whose start cannot be recorded in its directory", async () => {
+    const db = new PostgresqlLab();
+    db.start();
+    const [replica] = db.others(await db.verify("first"));
+    const obstacle = `${DATA}/paceline.started.new`;
+    await succeed(replica.paceline("node", "standby", replica.name, "--wait"));
+    await succeed(onHost(replica, `mkdir ${obstacle}`));
+    await succeed(replica.paceline("node", "online", replica.name));
+    await db.problem(replica, obstacle);
+    await succeed(onHost(replica, `rmdir ${obstacle}`));
+    await db.verify("second");
+  });
 });

@@ -91,10 +91,10 @@ async function launch(host: PostgresqlHost, peers: readonly Peer[]): Promise<voi
   for (const path of [SOCKET_DIRECTORY, ...runtimeDirectories(values).filter(isVolatile)])
     await provideDirectory(owner, path, { runNames: RUN_NAMES, named, mode: "2775" });
   removeUnusedPlaceholders(host);
-  // A full disk must not prevent the attempt.
-  await succeeds(() => markStarted(host));
-  owner.touch(`${data}/standby.signal`);
+  // On a full disk, the space of this file suffices to renew the mark.
   owner.act(() => rmSync(`${data}/postmaster.pid`, { force: true }));
+  markStarted(host);
+  owner.touch(`${data}/standby.signal`);
   const options = [
     ["config_file", files.path(SERVER_FILE)],
     ["data_directory", data],

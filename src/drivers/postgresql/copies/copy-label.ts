@@ -10,7 +10,7 @@ import {
 } from "../../../replication/database-record.ts";
 import type { CopyLabel } from "../../../replication/replication-steps.ts";
 import { readText, rmSync, syncPath, writeFileSync } from "../../common/as-owner.ts";
-import { isOverwritten } from "../../common/overwritten-file.ts";
+import { isOverwritten as isOverwrittenFile } from "../../common/overwritten-file.ts";
 import type { PostgresqlHost } from "../host/postgresql-host.ts";
 import { isRecovering, needsRecovery } from "../restore/archive-recovery.ts";
 
@@ -54,7 +54,11 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
   if (mark !== fingerprint(host, host.data) || isHalfRewound(host)) return undefined;
   // A restore in place brings the label back.
   const isRestored = host.dataHas("recovery.signal") || isRecovering(host);
-  if ((isRestored && record.timeline !== 0) || isOverwrittenStandby(host, copy)) return undefined;
+  if (isRestored && record.timeline !== 0) return undefined;
+  const isMarkedForked = namesCopy(host, FORK_MARK, copy);
+  const isOverwritten = wasOverwritten(host, copy);
+  // Any other directory may have been started by hand since, and hold commits that no other copy has.
+  if (isOverwritten && host.dataHas("standby.signal") && !isMarkedForked) return undefined;
   // A copy is recorded only after its first start, so this is a backup that was restored in place.
   const isRecorded = record.timeline !== 0 && [record.primary, ...record.members].includes(copy);
   const [checked, checkedTimeline] = readText(`${host.data}/${CHECK_MARK}`)?.split(" ") ?? [];
@@ -65,9 +69,7 @@ export function readLabel(host: PostgresqlHost, record: DatabaseRecord): CopyLab
         timeline: Number(timeline),
         checkedTimeline: checked === copy ? Number(checkedTimeline) : undefined,
         needsRecovery: needsRecovery(host, record),
-        isForked:
-          readText(`${host.data}/${FORK_MARK}`)?.trim() === copy ||
-          checkPromotion(host, copy === record.primary),
+        isForked: isMarkedForked || isOverwritten || checkPromotion(host, copy === record.primary),
       };
 }
 
@@ -75,14 +77,13 @@ function labelFields({ data }: PostgresqlHost): string[] {
   return readText(`${data}/${LABEL_FILE}`)?.trim().split(" ") ?? [];
 }
 
-/**
- * A backup of a stopped server has no `backup_label`, and keeps the fingerprint if it is copied over the files. Only a
- * standby is judged: any other directory may have been recovered by hand, and hold commits that no other copy has.
- */
-function isOverwrittenStandby(host: PostgresqlHost, copy: CopyId): boolean {
-  const names = (mark: string): boolean => readText(`${host.data}/${mark}`)?.trim() === copy;
-  if (!host.dataHas("standby.signal") || names(FORK_MARK)) return false;
-  return names(START_MARK) && isOverwritten(`${host.data}/${START_MARK}`);
+function namesCopy({ data }: PostgresqlHost, mark: string, copy: CopyId): boolean {
+  return readText(`${data}/${mark}`)?.trim() === copy;
+}
+
+/** A backup of a stopped server has no `backup_label`, and keeps the fingerprint if it is copied over the files. */
+function wasOverwritten(host: PostgresqlHost, copy: CopyId): boolean {
+  return namesCopy(host, START_MARK, copy) && isOverwrittenFile(`${host.data}/${START_MARK}`);
 }
 
 /** Call before each start of the server, and before `standby.signal` is created. */

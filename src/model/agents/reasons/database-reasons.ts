@@ -12,7 +12,7 @@ export const DATABASE_REASONS = {
   CONNECTIONS_EXHAUSTED:
     "The server refuses new clients, because it has reached its limit of connections.",
   COPY_DIVERGED:
-    "A copy was promoted or redirected by hand, and may have commits that the others lack.",
+    "A copy was promoted, redirected or restored by hand, and may have commits that the others lack.",
   COPY_LACKS_SPACE: "There is not enough free space for a new copy.",
   COPY_UNSUPPORTED: "A table or tablespace is in a place from which it cannot be copied.",
   DATA_AMBIGUOUS: "Several nodes have data, and an operator must choose the copy to keep.",
