@@ -41,8 +41,10 @@ export class Demands {
     return JSON.stringify(["nodes", "messaging", "quorum"].map((section) => this.#draft[section]));
   }
 
-  get delaysOperations(): boolean {
-    return this.text.includes("start-delay:");
+  /** The generator writes delays in seconds. */
+  get longestStartDelayMs(): number {
+    const delays = [...this.text.matchAll(/start-delay: (\d+)s/g)];
+    return Math.max(0, ...delays.map(([, seconds]) => Number(seconds) * 1_000));
   }
 
   get fencesOnFailure(): boolean {

@@ -17,7 +17,7 @@ export class EditViolation extends Error {}
 
 const SETTLE_LIMIT_MS: Millis = 120_000;
 /** With `start-delay`, each step of a recovery waits, and so does each retry of a mistyped resource. */
-const DELAYED_SETTLE_LIMIT_MS: Millis = 300_000;
+const DELAYS_TO_SETTLE = 18;
 /** A node that an edit has cut off appears healthy for up to this time. */
 const DETECTION_MS: Millis = 3_000;
 const FAULT_MS: Millis = 8_000;
@@ -183,8 +183,8 @@ export class EditingOperator {
   /** Collects events until the cluster is quiet. Returns the reason if it never is. */
   *#settle(events: MachineEvent[], hasFault: boolean): Steps<string | undefined> {
     const site = this.#site;
-    const isDelayed = [this.#current, ...this.#definitions].some((each) => each.delaysOperations);
-    const end = site.now() + (isDelayed ? DELAYED_SETTLE_LIMIT_MS : SETTLE_LIMIT_MS);
+    const delays = [this.#current, ...this.#definitions].map((each) => each.longestStartDelayMs);
+    const end = site.now() + SETTLE_LIMIT_MS + DELAYS_TO_SETTLE * Math.max(...delays);
     let reason: string | undefined = "not settled";
     let offAt = 0;
     while (site.now() < end) {

@@ -65,6 +65,8 @@ const RESTARTS: [string, (cluster: SimulatedCluster) => void][] = [
       cluster.host("node2").upgradeDaemon(500);
       cluster.runFor(1_000);
       dc.upgradeDaemon(100);
+      cluster.runFor(400);
+      expect(cluster.hosts.filter((host) => host !== dc)).toContain(dcOf(cluster));
     },
   ],
 ];
