@@ -1,8 +1,8 @@
 /* Acknowledged commits that are only in relay logs survive a restart of all replicas. */
-import { statSync } from "node:fs";
+import { appendFileSync, chownSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { relayFilesIn } from "../../src/drivers/mysql/host/relay-events.ts";
+import { MAGIC, relayFilesIn } from "../../src/drivers/mysql/host/relay-events.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { asRoot, DATA, openAsRoot, setAside } from "../drills/databases/drilled-mysql.ts";
@@ -40,12 +40,33 @@ async function crashWithSplitRelayLogs(db: MysqlLab): Promise<LabNode[]> {
   return replicas;
 }
 
+/** What a power loss may leave: half an event, and the next file, which is neither written nor listed yet. */
+function tearRelayLog(node: LabNode): void {
+  const last = relayFilesIn(node.host!.pathOf(DATA)).at(-1)!;
+  appendFileSync(last, readFileSync(last).subarray(MAGIC.length, MAGIC.length + 30));
+  const next = last.replace(/\d+$/, (digits) => String(Number(digits) + 1).padStart(6, "0"));
+  const { uid, gid } = statSync(last);
+  writeFileSync(next, "");
+  chownSync(next, uid, gid);
+}
+
 for (const engine of ENGINES) {
   describe.skipIf(lacks(...needsOf(engine)))(engine, { timeout: TEST_MS }, () => {
     test("applies the relay logs after a restart, although FLUSH LOGS has split a transaction", async () => {
       const db = new MysqlLab(engine);
       const replicas = await crashWithSplitRelayLogs(db);
       for (const node of replicas) node.start();
+      await db.verify("restarted", replicas);
+      expect(replicas.flatMap(setAside)).toEqual([]);
+    });
+
+    test("applies such relay logs if they end with a torn event and an empty file", async () => {
+      const db = new MysqlLab(engine);
+      const replicas = await crashWithSplitRelayLogs(db);
+      for (const node of replicas) {
+        tearRelayLog(node);
+        node.start();
+      }
       await db.verify("restarted", replicas);
       expect(replicas.flatMap(setAside)).toEqual([]);
     });
