@@ -50,6 +50,22 @@ describe("unknown is not stopped", () => {
     checker.afterStep(b, sees(record, { ...record, id: "2", outcome: "failed" }));
     expect(checker.onRun(b, start)).toContain("may still run on a");
   });
+
+  test.each([
+    ["it has booted, and joined after the deletion of the resource", true, "b", "", false],
+    ["it has booted and joined, but the resource is still defined", true, "b", "r: {}", true],
+    ["it has booted, but not joined after the deletion of the resource", true, "", "", true],
+    ["the resource is deleted, but the host has not booted", false, "b", "", true],
+  ])("a host without a probe, if %s", (_, hasBooted, dc, text, isCaught) => {
+    const follows = (dc: string, text: string) =>
+      ({ dc, cib: { fencing: [], definition: { text } } }) as unknown as NodeObservation;
+    const checker = new UnknownIsNotStopped(() => true);
+    checker.afterStep(a, follows("b", "r: {}"));
+    checker.onRun(a, start);
+    if (hasBooted) checker.onPowerOff(a);
+    checker.afterStep(a, follows(dc, text));
+    expect(checker.onRun(b, start) !== undefined).toBe(isCaught);
+  });
 });
 
 describe("promoted once", () => {

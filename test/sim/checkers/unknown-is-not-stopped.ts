@@ -5,7 +5,7 @@ import type {
 } from "../../../src/model/agents/operation.ts";
 import type { FencingRecord } from "../../../src/model/cluster/cib.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
-import { thingOf } from "../things.ts";
+import { addressIn, thingOf } from "../things.ts";
 import type { Checker, NodeObservation } from "./checker.ts";
 
 const RC_NOT_RUNNING = 7;
@@ -17,6 +17,8 @@ const RC_NOT_INSTALLED = 5;
  * on that host until a stop there succeeded, a probe said that it doesn't run, the guardian of a dead
  * daemon stopped it, or the host has lost its power and a fencing or confirmation is in a CIB since. Stricter
  * than what is really active: here a lucky guess counts as a fault.
+ *
+ * A resource that has been deleted cannot be probed. For that, it is enough that the host has booted and joined.
  */
 export class UnknownIsNotStopped implements Checker {
   readonly name = "unknown-is-not-stopped";
@@ -28,12 +30,19 @@ export class UnknownIsNotStopped implements Checker {
   /** Fencing records seen already, in any CIB. */
   readonly #records = new Set<string>();
   readonly #lastSeen = new Map<string, readonly FencingRecord[]>();
+  /** The text of each host's definition. */
+  readonly #definitions = new Map<string, string>();
+  /** The things that the definition named literally at their start. Only their deletion shows in its text. */
+  readonly #named = new Set<string>();
 
   constructor(exclusive: (thing: string) => boolean) {
     this.#exclusive = exclusive;
   }
 
   afterStep(host: SimulatedHost, seen: NodeObservation): undefined {
+    const text = seen.cib?.definition?.text;
+    if (text !== undefined) this.#definitions.set(host.name, text);
+    if (text !== undefined && seen.dc !== "") this.#forgetDeleted(host.name);
     const records = seen.cib?.fencing;
     if (records === undefined || this.#lastSeen.get(host.name) === records) return;
     this.#lastSeen.set(host.name, records);
@@ -43,6 +52,19 @@ export class UnknownIsNotStopped implements Checker {
       this.#records.add(record.id);
       this.#proved(record.target);
     }
+  }
+
+  #forgetDeleted(host: string): void {
+    const lost = this.#unproved.get(host);
+    for (const thing of lost ?? []) {
+      if (!this.#named.has(thing) || this.#isNamed(host, thing)) continue;
+      this.#hostsOf(thing).delete(host);
+      lost?.delete(thing);
+    }
+  }
+
+  #isNamed(host: string, thing: string): boolean {
+    return this.#definitions.get(host)?.includes(addressIn(thing) ?? thing) === true;
   }
 
   #proved(target: string): void {
@@ -58,6 +80,7 @@ export class UnknownIsNotStopped implements Checker {
     const hosts = this.#hostsOf(thing);
     const others = [...hosts].filter((name) => name !== host.name).sort();
     hosts.add(host.name);
+    if (this.#isNamed(host.name, thing)) this.#named.add(thing);
     this.#unproved.get(host.name)?.delete(thing);
     if (others.length === 0) return undefined;
     return `${thing} is started on ${host.name}, and may still run on ${others.join(", ")}`;
