@@ -80,7 +80,7 @@ describe("a primary whose tmpdir has no space", { timeout: TEST_MS }, () => {
     for (const node of db.nodes) addOptions(node, `tmpdir = ${VOLUME}`);
     const primary = await db.start();
     fills.get(primary)!(true);
-    return { db, primary, free: () => fills.get(primary)!(false) };
+    return { db, primary, fills, free: () => fills.get(primary)!(false) };
   }
 
   test.skipIf(lacks(...needsOf("MySQL")))("warns and keeps its role on MySQL", async () => {
@@ -108,6 +108,21 @@ describe("a primary whose tmpdir has no space", { timeout: TEST_MS }, () => {
       free();
       await db.verify("freed");
       expect(setAside(primary)).toEqual([]);
+    },
+  );
+
+  test.skipIf(lacks(...needsOf("MariaDB")))(
+    "recovers without a new copy on MariaDB if the replicas had no space either",
+    async () => {
+      const { db, primary, fills } = await fillTmpdir("MariaDB");
+      for (const node of db.others(primary)) fills.get(node)!(true);
+      for (const node of db.nodes) {
+        await reports(db, node, "SERVER_CHECK_FAILED");
+        expect((await reports(db, node, "TEMPORARY_DISK_FULL")).text).toContain(VOLUME);
+      }
+      for (const fill of fills.values()) fill(false);
+      await db.verify("freed");
+      expect(db.nodes.flatMap((node) => setAside(node))).toEqual([]);
     },
   );
 });

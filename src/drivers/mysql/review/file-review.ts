@@ -27,7 +27,7 @@ export async function reviewFiles(server: LocalServer): Promise<ServerReview> {
   return { problem: findConflict(host), warning };
 }
 
-function reviewSpace(host: MysqlHost): OptionalMessage {
+export function reviewSpace(host: MysqlHost): OptionalMessage {
   const warn = (reason: Reason, kind: keyof Volumes, effect: string): OptionalMessage => {
     const full = findFull(host, kind);
     return (

@@ -44,7 +44,7 @@ import {
   standbyVariables,
 } from "../sql/pinned-settings.ts";
 import { reviewAccess } from "./client-access.ts";
-import { reviewFiles } from "./file-review.ts";
+import { reviewFiles, reviewSpace } from "./file-review.ts";
 import { reviewUpgrade } from "./pending-upgrade.ts";
 import {
   errantProblem,
@@ -123,6 +123,8 @@ export async function reviewServer(
         `the server cannot be checked: ${errorText(error)}`,
         `see ${server.launch.log}`,
       ),
+      // A full `tmpdir` can be the cause, and MariaDB's error does not always name it.
+      warning: reviewSpace(host),
     };
   }
 }
