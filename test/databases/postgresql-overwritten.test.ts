@@ -1,8 +1,11 @@
 import { describe, expect, test } from "vitest";
+import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 import {
   DATA,
   DEBIAN_PROGRAMS,
+  insert,
+  keysOn,
   onHost,
   PostgresqlLab,
   setAside,
@@ -39,11 +42,10 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     ]);
   });
 
-  test("promotes no primary that was overwritten with a copy of its stopped directory", async () => {
-    const db = new PostgresqlLab();
+  /** Overwrites the primary with a backup that lacks the key "after-the-backup", and waits for the problem. */
+  async function overwritePrimary(db: PostgresqlLab): Promise<LabNode> {
     db.start();
     const primary = await db.verify("first");
-    const [member] = db.others(primary);
     const crashAll = () => Promise.all(db.nodes.map((node) => node.crash()));
     for (const { name } of db.others(primary))
       await succeed(primary.paceline("resource", "ban", "db", name, "--role", "Promoted"));
@@ -51,19 +53,44 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS))("PostgreSQL", { timeout: TES
     await crashAll();
     await succeed(onHost(primary, `cp -a ${DATA} ${BACKUP}`));
     db.start();
-    expect(await db.verify("after-the-backup")).toBe(primary);
+    expect(await db.primary()).toBe(primary);
+    await db.until("the commit is confirmed", () => insert(primary, "after-the-backup"));
+    for (const node of db.others(primary))
+      await db.until(`${node.name} has the commit`, async () =>
+        (await keysOn(node)).includes("after-the-backup"),
+      );
     await succeed(primary.paceline("resource", "clear", "db"));
 
     await crashAll();
-    await succeed(onHost(primary, `cp -aT ${BACKUP} ${DATA}`));
+    // The server would replay the later commit from WAL files that the backup does not overwrite.
+    await succeed(onHost(primary, `rm -r ${DATA}/pg_wal && cp -aT ${BACKUP} ${DATA}`));
     db.start();
     await db.problem(primary, "or was overwritten with a backup");
-    await db.until("the replica can be chosen", async () => {
-      const choice = ["resource", "choose-data", "db", member.name, "--accept-loss"];
-      return (await primary.paceline(...choice)).code === 0;
+    return primary;
+  }
+
+  async function choose(db: PostgresqlLab, node: LabNode): Promise<LabNode> {
+    await db.until(`${node.name} can be chosen`, async () => {
+      const choice = ["resource", "choose-data", "db", node.name, "--accept-loss"];
+      return (await node.paceline(...choice)).code === 0;
     });
-    await db.verify("chosen");
+    return await db.verify("chosen");
+  }
+
+  test("holds an overwritten primary, and sets it aside if a replica is chosen", async () => {
+    const db = new PostgresqlLab();
+    const primary = await overwritePrimary(db);
+    const chosen = await choose(db, db.others(primary)[0]);
+    expect(await keysOn(chosen)).toContain("after-the-backup");
     expect(setAside(primary, "replaced")).toHaveLength(1);
+  });
+
+  test("holds an overwritten primary, and sets its replicas aside if it is chosen", async () => {
+    const db = new PostgresqlLab();
+    const primary = await overwritePrimary(db);
+    await choose(db, primary);
+    for (const node of db.nodes) expect(await keysOn(node)).toEqual(["first", "chosen"]);
+    for (const node of db.others(primary)) expect(setAside(node, "replaced")).toHaveLength(1);
   });
 
   test("starts no server whose start cannot be recorded in its directory", async () => {
