@@ -54,6 +54,7 @@ describe("unknown is not stopped", () => {
   test.each([
     ["it has booted, and joined after the deletion of the resource", true, "b", "", false],
     ["it has booted and joined, but the resource is still defined", true, "b", "r: {}", true],
+    ["only a resource with a longer name is still defined", true, "b", "r2: {}", false],
     ["it has booted, but not joined after the deletion of the resource", true, "", "", true],
     ["the resource is deleted, but the host has not booted", false, "b", "", true],
   ])("a host without a probe, if %s", (_, hasBooted, dc, text, isCaught) => {

@@ -64,7 +64,8 @@ export class UnknownIsNotStopped implements Checker {
   }
 
   #isNamed(host: string, thing: string): boolean {
-    return this.#definitions.get(host)?.includes(addressIn(thing) ?? thing) === true;
+    const name = RegExp.escape(addressIn(thing) ?? thing);
+    return new RegExp(`(?<![\\w.-])${name}(?![\\w.-])`).test(this.#definitions.get(host) ?? "");
   }
 
   #proved(target: string): void {
