@@ -1,6 +1,8 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import type { AvailabilityReport } from "../../src/monitoring/availability.ts";
+import { ROOT } from "../../src/tools/build/checkout.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
@@ -23,6 +25,13 @@ ${more}resources:
 }
 
 const UNFENCED = "properties: { fencing-enabled: false }\n";
+
+const SLOW_RESOURCE = "slow: { agent: ocf:paceline:slow, meta: { resource-stickiness: 100 } }";
+/** Its probe ends after the restarted daemon has joined. */
+const SLOW_AGENT = `#!/bin/sh
+[ "$1" != monitor ] || sleep 1.5
+exec "${join(ROOT, "agents/dummy")}" "$@"
+`;
 
 describe.skipIf(lacks(NAMESPACES))(
   "daemons are restarted, resources stay",
@@ -98,6 +107,30 @@ describe.skipIf(lacks(NAMESPACES))(
       expect(watcher.presences).toMatchObject([{ node: owner.name, to: undefined }]);
       expect(new Set(prober.answers.map((answer) => answer.node))).toEqual(new Set([owner.name]));
       prober.stop();
+    });
+
+    test("a resource without stickiness stays in place while another node's daemon restarts", async () => {
+      lab = new Lab({
+        nodes: ["node1", "node2", "node3"],
+        definition: definition(3, UNFENCED).replace(/ {2}vip: .*/, `  ${SLOW_RESOURCE}`),
+        withAgents: true,
+      });
+      const { nodes } = lab;
+      writeFileSync(join(lab.agentDir, "slow"), SLOW_AGENT, { mode: 0o755 });
+      for (const node of nodes) node.start();
+      await settled(nodes);
+      const owner = lab.node("node2");
+      // If `slow` counted as stopped, it would be placed on node1, and `work` would make room for it.
+      for (const words of ["migrate slow node2", "migrate work node1", "clear slow", "clear work"])
+        expect((await owner.paceline("resource", ...words.split(" "), "--wait")).code).toBe(0);
+      expect(await places()).toBe('[["slow",["node2"]],["work",["node1"]]]');
+      const marks = nodes.map((node) => readFileSync(node.logFile, "utf8").length);
+      await owner.restart();
+      await settled(nodes);
+      for (const [i, node] of nodes.entries()) {
+        const since = readFileSync(node.logFile, "utf8").slice(marks[i]);
+        expect(since).not.toMatch(/"operation":"(start|stop)"/);
+      }
     });
 
     test("who does not come back in time is taken over, and holds nothing by then", async () => {
