@@ -2,6 +2,8 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { FencingOrder } from "../../src/controller/fencing/fencing-order.ts";
 import type { NodeMachine } from "../../src/controller/node.ts";
 import { OrderExecutor } from "../../src/controller/state/order-executor.ts";
+import type { StatusReport } from "../../src/model/reports/status-report.ts";
+import { problemText } from "../operator/status-advice.ts";
 import type { NodeLayer } from "./composed-daemon.ts";
 import { withPeersAt } from "./earlier-peers.ts";
 import { cutsOf, redefine, typeFence, withOptions } from "./fence-commands.ts";
@@ -52,6 +54,27 @@ describe("two nodes that fence each other", () => {
       expect(split(cluster)).toEqual([cut]);
     },
   );
+
+  test("both are off if the first one loses power after its order, and it can then be booted", () => {
+    const { cluster } = pair(6_000);
+    const [node1, node2] = [cluster.host("node1"), cluster.host("node2")];
+    isolate(cluster, "node1");
+    expect(cluster.runUntil(() => !cluster.power.isQuiet, 30_000)).toBe(true);
+    cluster.runFor(3_000);
+    node1.powerOff();
+    expect(cluster.runUntil(() => !node2.isOn, 30_000)).toBe(true);
+    // node2 has ordered `off` for node1, which was off already.
+    expect(cluster.power.isQuiet).toBe(false);
+    cluster.power.pressButton("node1");
+    cluster.runFor(30_000);
+    expect(cutsOf(cluster)).toEqual(["node1>node2"]);
+    const problems: string[] = [];
+    node1.request({ method: "status" }, (reply) => {
+      if (reply.ok) problems.push(problemText(reply.result as StatusReport));
+    });
+    cluster.runFor(100);
+    expect(problems).toEqual([expect.stringContaining("paceline fence on node2")]);
+  });
 
   test("only one goes first if both believe that they serve", () => {
     const { cluster } = pair(6_000);

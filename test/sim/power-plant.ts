@@ -203,12 +203,23 @@ export class PowerPlant {
       if (isOrder) this.#underWay++;
       const cut = { by, target: supply.host, orderedAt: this.#queue.now };
       const cutsPower = command.action === "off" || command.action === "reboot";
+      const host = this.#hostOf(supply.host);
+      // If the host is already off, a BMC refuses or ignores `off`, and a fence agent does not send it.
+      // So the order does not hit a later boot.
+      let wasOff = false;
+      if (command.action === "off" && supply.isInside && this.switchingMs > 0)
+        this.#queue.after(moment, () => (wasOff = !host.isOn));
       this.#queue.after(moment + (cutsPower ? this.switchingMs : 0), () => {
         if (isOrder) this.#underWay--;
-        if (cutsPower && mood === "works" && this.#hostOf(supply.host).isOn) {
+        const isVoid = wasOff && host.isOn;
+        if (cutsPower && mood === "works" && host.isOn && !isVoid) {
           this.cuts.push({ ...cut, at: this.#queue.now });
         }
-        const outcome = this.#carryOut(supply, command, mood);
+        const outcome = this.#carryOut(
+          supply,
+          isVoid ? { ...command, action: "status" } : command,
+          mood,
+        );
         if (outcome !== undefined) this.#queue.after(latency - moment, () => end(outcome));
       });
     }
