@@ -92,9 +92,12 @@ test("status names `fence on` for a confirmed node that a late `off` has hit", (
   const pair = new OutageCluster();
   const { cluster } = pair;
   cluster.power.switchingMs = 10_000;
-  pair.powerOff("node1");
+  cluster.host("node1").pause(60_000);
   pair.split();
   expect(cluster.runUntil(() => !cluster.power.isQuiet, 30_000, 10)).toBe(true);
+  // The device accepts the order while the machine still has power.
+  cluster.runFor(2_000);
+  pair.powerOff("node1");
   pair.confirm("node2", "node1");
   cluster.power.pressButton("node1", 100);
   cluster.runFor(60_000);
