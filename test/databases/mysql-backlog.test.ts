@@ -1,13 +1,10 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { SqlSession } from "../../src/drivers/mysql/sql/mysql-sql-session.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { asRoot, openAsRoot, setAside } from "../drills/databases/drilled-mysql.ts";
 import { lacks } from "../support/prerequisites.ts";
 import { ADDRESS } from "./database-lab.ts";
-import { ENGINES, keysOn, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
+import { ENGINES, holdAgent, keysOn, MysqlLab, needsOf, TEST_MS, valueOn } from "./mysql-lab.ts";
 import { succeed } from "./postgresql-lab.ts";
 import { attributesOf } from "./replicated-lab.ts";
 
@@ -34,16 +31,6 @@ function appliersOn(db: MysqlLab, nodes: readonly LabNode[]): Promise<string[]> 
   const query = "SELECT id AS id FROM information_schema.processlist WHERE state = 'User sleep'";
   const find = async (node: LabNode) => (await asRoot(node, [query]))[0]?.["id"];
   return Promise.all(nodes.map((node) => db.until("it applies", () => find(node))));
-}
-
-/** Keeps the agent's monitors from running, for at most the 30 s that they wait for its lock. */
-async function holdAgent(node: LabNode): Promise<() => void> {
-  const lock = join(node.agentRunDir, "mysql-db-server/lock");
-  const holder = spawn("flock", [lock, "sh", "-c", "echo && read line"]);
-  const resume = (): void => void holder.stdin.end();
-  onTestFinished(resume);
-  await once(holder.stdout, "data");
-  return resume;
 }
 
 /** Kills the server, and waits until its successor on the same node confirms a write at the address. */

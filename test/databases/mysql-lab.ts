@@ -1,3 +1,5 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -213,4 +215,14 @@ export async function valueOn(node: LabNode, expression: string): Promise<string
 
 export function probedAt(node: LabNode): Promise<string | undefined> {
   return valueOn(node, "(SELECT written_at FROM paceline.probe)");
+}
+
+/** Keeps the agent's monitors from running, for at most the 30 s that they wait for its lock. */
+export async function holdAgent(node: LabNode): Promise<() => void> {
+  const lock = join(node.agentRunDir, "mysql-db-server/lock");
+  const holder = spawn("flock", [lock, "sh", "-c", "echo && read line"]);
+  const resume = (): void => void holder.stdin.end();
+  onTestFinished(resume);
+  await once(holder.stdout, "data");
+  return resume;
 }

@@ -82,6 +82,8 @@ export function connectionProblem(
   return agentMessage("SOURCE_UNREACHABLE", text, REMEDIES[errno] ?? remedy);
 }
 
+const PRIVILEGE_MISSING = 1227;
+
 export interface Answer<Value> {
   readonly value: Value;
   /** When the question was asked. */
@@ -118,6 +120,8 @@ export class PeerPoll<Value> {
       .then((result) => {
         if (this.#pending !== pending) return;
         Object.assign(this, result);
+        // A session keeps the global privileges of its login, which may have come just before the GRANT.
+        if (errorNumber(result.error ?? {}) === PRIVILEGE_MISSING) this.#session.close();
         this.#pending = undefined;
       });
     this.#pending = pending;
