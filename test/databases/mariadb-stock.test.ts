@@ -18,6 +18,12 @@ describe.skipIf(lacks(NAMESPACES, ...FILES))("MariaDB under the stock agent", { 
   }, timeout);
   afterEach(() => cluster.lab.close());
 
+  /** A machine without power resets no connection. After a reset, the stock agent would restart the replicas. */
+  function cutPower(): Promise<void> {
+    cluster.lab.setCable(primary, false);
+    return primary.crash();
+  }
+
   test("keeps confirmed writes when the server with the address is killed", async () => {
     await cluster.whileWriting(async () => {
       cluster.killServer(primary);
@@ -27,11 +33,7 @@ describe.skipIf(lacks(NAMESPACES, ...FILES))("MariaDB under the stock agent", { 
   });
 
   test("keeps confirmed writes when the node with the address loses power", async () => {
-    await cluster.whileWriting(() => {
-      // A machine without power does not reset its connections.
-      cluster.lab.setCable(primary, false);
-      return primary.crash();
-    });
+    await cluster.whileWriting(cutPower);
     await cluster.expectAllWrites(cluster.without(primary));
   });
 
@@ -63,7 +65,7 @@ describe.skipIf(lacks(NAMESPACES, ...FILES))("MariaDB under the stock agent", { 
     const delay = "STOP SLAVE; CHANGE MASTER TO MASTER_DELAY = 40; START SLAVE";
     for (const node of replicas) await onHost(node, "mariadb", "-e", delay);
     await cluster.write();
-    await primary.crash();
+    await cutPower();
     const missing = await cluster.missingOn(await cluster.primary(replicas));
     expect(missing).not.toContain("k0");
     expect(missing).not.toEqual([]);
