@@ -78,6 +78,8 @@ describe.skipIf(lacks(NAMESPACES, DEBIAN_PROGRAMS, PGBACKREST))(
       const { db, primary } = await backedUp();
       await asOwner(primary, `pg_basebackup -c fast -D ${SHARED}/base`);
       await addRows(primary, 20);
+      // pgBackRest compares whole seconds, and needs a backup that ended before the target.
+      await sql(primary, "select pg_sleep_until(date_trunc('second', now()) + '1 second')");
       const time = await sql(primary, "select clock_timestamp()");
       await addRows(primary, 3);
       await archived(db, primary);
