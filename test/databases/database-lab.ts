@@ -30,6 +30,13 @@ export interface Database {
 /** The address that follows the primary, in every example. */
 export const ADDRESS = "10.77.0.100";
 const NAMES = ["node1", "node2", "node3"];
+/** A directory that each node has for itself, and that survives a power cut. */
+export const DISK = "/srv";
+
+/** The path of a file in a node's DISK, as seen from outside the node. */
+export function onDisk(node: LabNode, file: string): string {
+  return join(node.host!.pathOf(DISK), file);
+}
 
 /** Three nodes with the database on them, and what was acknowledged to its clients. */
 export class DatabaseLab {
@@ -47,6 +54,7 @@ export class DatabaseLab {
     this.lab = new Lab({
       nodes: NAMES,
       definition: `${text}\nmessaging: { key-file: KEYFILE }\n`,
+      ownPlaces: [DISK],
     });
   }
 

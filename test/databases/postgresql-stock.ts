@@ -3,14 +3,12 @@ import { appendFileSync, chmodSync, readFileSync, renameSync, rmSync } from "nod
 import { join } from "node:path";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
 import { POSTGRESQL_VERSION } from "../support/installed-servers.ts";
-import { ADDRESS, asClient, type Database } from "./database-lab.ts";
+import { ADDRESS, asClient, type Database, DISK, onDisk } from "./database-lab.ts";
 
-/** Each node has an /run/resource-agents of its own: there its files are. */
-const DIR = "/run/resource-agents";
 const PROGRAMS = `/usr/lib/postgresql/${POSTGRESQL_VERSION}/bin`;
 
 const CONFIG = `listen_addresses = '*'
-unix_socket_directories = '${DIR}/socket'
+unix_socket_directories = '${DISK}/socket'
 wal_keep_size = 64
 `;
 const ACCESS = `local all all trust
@@ -23,23 +21,23 @@ export const POSTGRESQL_SYNC: Database = {
   example: "../../test/databases/postgresql-stock.yaml",
   replace: [
     ["pgctl: /usr/lib/postgresql/15/bin/pg_ctl", `pgctl: ${PROGRAMS}/pg_ctl`],
-    ["pgdata: /var/lib/postgresql/15/main", `pgdata: ${DIR}/data`],
-    ["config: /etc/postgresql/15/main/postgresql.conf", `config: ${DIR}/data/postgresql.conf`],
-    ["socketdir: /var/run/postgresql", `socketdir: ${DIR}/socket`],
-    ["tmpdir: /var/lib/postgresql/tmp", `tmpdir: ${DIR}/tmp`],
+    ["pgdata: /var/lib/postgresql/15/main", `pgdata: ${DISK}/data`],
+    ["config: /etc/postgresql/15/main/postgresql.conf", `config: ${DISK}/data/postgresql.conf`],
+    ["socketdir: /var/run/postgresql", `socketdir: ${DISK}/socket`],
+    ["tmpdir: /var/lib/postgresql/tmp", `tmpdir: ${DISK}/tmp`],
   ],
 
   // The primary's monitor gives the replicas their scores.
   isCandidate: (attributes) => Number(attributes["master-db"]) > 0,
 
   async prepare(node, lab) {
-    const data = join(node.agentRunDir, "data");
+    const data = onDisk(node, "data");
     // The server's user has to reach it.
     chmodSync(lab.directory, 0o711);
-    execFileSync("install", ["-d", "-o", "postgres", join(node.agentRunDir, "socket")]);
+    execFileSync("install", ["-d", "-o", "postgres", onDisk(node, "socket")]);
     const [first] = lab.nodes;
     if (node !== first) {
-      execFileSync("cp", ["-a", join(first!.agentRunDir, "data"), data]);
+      execFileSync("cp", ["-a", onDisk(first!, "data"), data]);
       return;
     }
     execFileSync("install", ["-d", "-o", "postgres", "-m", "700", data]);
@@ -50,7 +48,7 @@ export const POSTGRESQL_SYNC: Database = {
 
   /** As the agent's documentation says: its copy is made anew, and then its lock is removed. */
   async rejoin(node, primary) {
-    const data = join(node.agentRunDir, "data");
+    const data = onDisk(node, "data");
     execFileSync("install", ["-d", "-o", "postgres", "-m", "700", `${data}.new`]);
     const from = ["-h", `10.77.0.${primary.index}`, "-U", "postgres"];
     const backup = ["pg_basebackup", ...from, "-D", `${data}.new`, "-X", "stream", "-c", "fast"];
@@ -58,7 +56,7 @@ export const POSTGRESQL_SYNC: Database = {
     if (code !== 0) throw new Error(stderr);
     rmSync(data, { recursive: true, force: true });
     renameSync(`${data}.new`, data);
-    rmSync(join(node.agentRunDir, "tmp/PGSQL.lock"), { force: true });
+    rmSync(onDisk(node, "tmp/PGSQL.lock"), { force: true });
   },
 
   async write(lab, key) {
@@ -79,9 +77,7 @@ export const POSTGRESQL_SYNC: Database = {
   },
 
   async pid(node: LabNode) {
-    return Number(
-      readFileSync(join(node.agentRunDir, "data/postmaster.pid"), "utf8").split("\n")[0],
-    );
+    return Number(readFileSync(onDisk(node, "data/postmaster.pid"), "utf8").split("\n")[0]);
   },
 };
 

@@ -1,14 +1,11 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { asClient, type Database } from "./database-lab.ts";
-
-/** Each node has an /run/resource-agents of its own: there its files are. */
-const DIR = "/run/resource-agents";
+import { asClient, type Database, DISK, onDisk } from "./database-lab.ts";
 
 const CONFIG = `tickTime=2000
 initLimit=10
 syncLimit=5
-dataDir=${DIR}/data
+dataDir=${DISK}/data
 clientPort=2181
 admin.enableServer=false
 4lw.commands.whitelist=ruok,srvr
@@ -18,7 +15,7 @@ server.3=10.77.0.3:2888:3888
 `;
 const SERVER = [
   "exec java -Xmx64m -cp /etc/zookeeper/conf:/usr/share/java/zookeeper.jar",
-  `org.apache.zookeeper.server.quorum.QuorumPeerMain ${DIR}/zoo.cfg`,
+  `org.apache.zookeeper.server.quorum.QuorumPeerMain ${DISK}/zoo.cfg`,
 ].join(" ");
 
 /** ZooKeeper by ocf:paceline:service: as a plain command, since no systemd runs in the lab. */
@@ -27,9 +24,9 @@ export const ZOOKEEPER: Database = {
   replace: [["unit: zookeeper", `command: "${SERVER}"`]],
 
   async prepare(node) {
-    mkdirSync(join(node.agentRunDir, "data"));
-    writeFileSync(join(node.agentRunDir, "data/myid"), `${node.index}\n`);
-    writeFileSync(join(node.agentRunDir, "zoo.cfg"), CONFIG);
+    mkdirSync(onDisk(node, "data"));
+    writeFileSync(onDisk(node, "data/myid"), `${node.index}\n`);
+    writeFileSync(onDisk(node, "zoo.cfg"), CONFIG);
   },
 
   async leads(node) {

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { Random } from "../../src/core/random.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
@@ -126,7 +126,6 @@ export class DrillCluster implements DrilledCluster {
         break;
       case "crash":
         await node(fault.node).crash();
-        forgetRuns(node(fault.node));
         await pause(holdMs);
         this.#startAgain(node(fault.node));
     }
@@ -191,12 +190,6 @@ function troubleIn(report: StatusReport | undefined, nodes: number): string {
   if (report.transition.state !== "idle") return `transition ${report.transition.state}`;
   const off = report.resources.filter((each) => each.role !== "Started" || each.nodes.length !== 1);
   return off.map((each) => `${each.id} ${each.role} on ${each.nodes.join(", ")}`).join("; ");
-}
-
-/** Clears the agents' state in /run, as a power loss does. */
-function forgetRuns(node: LabNode): void {
-  rmSync(node.agentRunDir, { recursive: true, force: true });
-  mkdirSync(node.agentRunDir, { recursive: true });
 }
 
 /** Whether the process of the agent `holder` runs on a node, whatever anybody believes. */

@@ -6,7 +6,6 @@ import type { AvailabilityReport } from "../../src/monitoring/availability.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { until } from "../../src/tools/lab/lab-commands.ts";
 import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { emptyDirectory } from "../../src/tools/lab/own-host.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 const DEFINITION = `cluster: lasting
@@ -59,10 +58,7 @@ describe.skipIf(lacks(NAMESPACES))(
       const cutAt = Date.now();
       await Promise.all(lab.nodes.map((node) => node.crash()));
       const darkAt = Date.now();
-      for (const node of lab.nodes) {
-        rmSync(node.runDir, { recursive: true, force: true });
-        emptyDirectory(node.agentRunDir);
-      }
+      for (const node of lab.nodes) rmSync(node.runDir, { recursive: true, force: true });
       await startAll();
       const node = lab.nodes[1]!;
       await until(

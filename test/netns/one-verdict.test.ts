@@ -5,8 +5,6 @@ import type { JudgedStatus } from "../../src/health/problems.ts";
 import type { AvailabilityReport } from "../../src/monitoring/availability.ts";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { ip, until } from "../../src/tools/lab/lab-commands.ts";
-import type { LabNode } from "../../src/tools/lab/lab-node.ts";
-import { emptyDirectory } from "../../src/tools/lab/own-host.ts";
 import { formed } from "../support/formed-cluster.ts";
 import { startPrometheus } from "../support/lab-prometheus.ts";
 import { lacks, NAMESPACES } from "../support/prerequisites.ts";
@@ -55,11 +53,6 @@ describe.skipIf(lacks(NAMESPACES, "prometheus"))(
         .node(node)
         .ask({ method: "attribute", action: "set", scope: "transient", name: "master-db", value });
 
-    async function cutPower(node: LabNode): Promise<void> {
-      await node.crash();
-      emptyDirectory(node.agentRunDir);
-    }
-
     function pages(): string[][] {
       const file = join(lab.directory, "key.alerts");
       return existsSync(file)
@@ -96,7 +89,7 @@ describe.skipIf(lacks(NAMESPACES, "prometheus"))(
       await formed(lab.nodes);
       const dc = lab.node((await status()).dc!);
       const sent = turns().length;
-      await cutPower(dc);
+      await dc.crash();
       await until("the next DC comes to rest", async () =>
         turns().slice(sent).includes("stable:1"),
       );
@@ -172,7 +165,7 @@ describe.skipIf(lacks(NAMESPACES, "prometheus"))(
       await expectOutage(
         "NO_PRIMARY",
         "db",
-        async () => cutPower(lab.node(await primary())),
+        async () => lab.node(await primary()).crash(),
         promote,
       );
     });

@@ -1,4 +1,6 @@
 import { once } from "node:events";
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Lab } from "../../src/tools/lab/lab.ts";
 import { pidsIn, run, until } from "../../src/tools/lab/lab-commands.ts";
@@ -25,5 +27,14 @@ describe.skipIf(lacks(NAMESPACES))("the lab's power cut", () => {
       const isEmpty = async () => pidsIn(namespace).length === 0;
       await expect(until("all have ended", isEmpty, 10_000)).resolves.toBe(true);
     }
+  });
+
+  test("clears the agents' state, so that a node does not boot with its resources running", async () => {
+    const lab = new Lab({ nodes: ["node1"], definition: "" });
+    onTestFinished(() => lab.close());
+    const node = lab.node("node1");
+    writeFileSync(join(node.agentRunDir, "paceline-dummy-web.state"), "");
+    await node.crash();
+    expect(readdirSync(node.agentRunDir)).toEqual([]);
   });
 });

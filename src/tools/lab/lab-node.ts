@@ -175,7 +175,10 @@ export class LabNode {
     );
   }
 
-  /** Simulates a power cut: kills all processes of the node at once, and removes its virtual addresses. */
+  /**
+   * Simulates a power cut: kills all processes of the node at once, and removes its virtual
+   * addresses and the agents' state in /run.
+   */
   async crash(): Promise<void> {
     endAllIn(this.namespace);
     await this.#end("SIGKILL");
@@ -188,8 +191,7 @@ export class LabNode {
         }
       }
     }
-    if (this.host === undefined) return;
-    this.host.forgetMemory();
+    this.host?.forgetMemory();
     emptyDirectory(this.agentRunDir);
   }
 
