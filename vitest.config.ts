@@ -26,6 +26,7 @@ const MACHINES = {
 export default defineConfig({
   test: {
     reporters: ["default", "./test/support/run-summary.ts", "./test/release/file-recorder.ts"],
+    globalSetup: ["test/support/worker-cleanup.ts"],
     projects: suites.map((name, index) => ({
       plugins: builtTier === undefined ? [] : [builtModules()],
       test: {

@@ -7,13 +7,13 @@ import { afterEach, describe, expect, test, vi } from "vitest";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { removeDirectory } from "../../src/tools/lab/at-end.ts";
 import { pidsIn, removeNamespace } from "../../src/tools/lab/lab-commands.ts";
-import { allPids, tryKill } from "../../src/tools/lab/process-tree.ts";
+import { allPids, commandOf, tryKill } from "../../src/tools/lab/process-tree.ts";
 import { hasKeepalived } from "../support/keepalived-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
 /**
- * Whoever ends a benchmark, a drill or the demo in the middle finds the machine as it was before: no
- * namespace, no process and no file of it is left.
+ * Whoever ends a benchmark, a drill, the demo or the tests in the middle finds the machine as it was
+ * before: no namespace, no process and no file of it is left.
  */
 
 const PEER = hasKeepalived() ? [] : ["--no-peer"];
@@ -70,6 +70,15 @@ describe.skipIf(lacks(NAMESPACES))(
       await program.expectNothingLeft();
     });
 
+    test("the tests, by SIGINT", async () => {
+      const options = ["--project=smoke", "--reporter=default", "--no-cache"];
+      const args = ["run", ...options, "netns/daemon-cluster"];
+      program = new Program("../node_modules/vitest/vitest.mjs", args);
+      await program.until(someDaemonListens);
+      await program.endedBy("SIGINT");
+      await program.expectNothingLeft();
+    });
+
     test("a lab whose program throws an uncaught error", async () => {
       program = new Program("support/lab-then-error.js", []);
       expect(await program.ended()).toBe(1);
@@ -84,6 +93,8 @@ class Program {
   readonly #directory = mkdtempSync(join(tmpdir(), "paceline-cleared-up-"));
   readonly #child: ChildProcess;
   readonly #exit: Promise<unknown[]>;
+  /** A lab names its namespaces after its process, which may be a child of the program. */
+  readonly #interrupted: number[] = [];
   text = "";
 
   constructor(file: string, args: readonly string[]) {
@@ -108,6 +119,7 @@ class Program {
 
   /** Sends a signal; how it ended. */
   async endedBy(signal: NodeJS.Signals): Promise<unknown> {
+    this.#interrupted.push(...this.processes());
     this.#child.kill(signal);
     return await this.ended();
   }
@@ -119,7 +131,7 @@ class Program {
   }
 
   readonly namespaces = (): string[] => {
-    const ours = new RegExp(`^pc[lm]${this.#child.pid}\\D`);
+    const ours = new RegExp(`^pc[lm](${[this.#child.pid, ...this.#interrupted].join("|")})\\D`);
     const all = existsSync("/run/netns") ? readdirSync("/run/netns") : [];
     return all.filter((name) => ours.test(name));
   };
@@ -133,8 +145,7 @@ class Program {
   readonly processes = (): number[] =>
     allPids().filter(
       (pid) =>
-        fileOf(pid, "environ").includes(this.#directory) ||
-        fileOf(pid, "cmdline").includes(this.#directory),
+        environmentOf(pid).includes(this.#directory) || commandOf(pid).includes(this.#directory),
     );
 
   async expectNothingLeft(): Promise<void> {
@@ -160,13 +171,9 @@ class Program {
   }
 }
 
-function commandOf(pid: number): string {
-  return fileOf(pid, "cmdline").replaceAll("\0", " ");
-}
-
-function fileOf(pid: number, name: string): string {
+function environmentOf(pid: number): string {
   try {
-    return readFileSync(`/proc/${pid}/${name}`, "utf8");
+    return readFileSync(`/proc/${pid}/environ`, "utf8");
   } catch {
     return "";
   }
