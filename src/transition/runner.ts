@@ -161,8 +161,11 @@ export class TransitionRunner implements Machine<RunnerInput, RunnerOutput> {
   #onDone(key: string, node: string, ok: boolean, detail: string | undefined): void {
     const flight = this.#take(key, node);
     if (flight === undefined) return;
+    const { operation, intervalMs } = flight.action;
+    // A node that is just joining may refuse its first probes. The next plan repeats them.
+    const level = operation === "monitor" && intervalMs === 0 ? "info" : "warn";
     if (ok) this.#succeed(flight);
-    else this.#failFlight(flight, detail ?? "refused");
+    else this.#failFlight(flight, detail ?? "refused", undefined, level);
   }
 
   #onFenceResult(key: string, ok: boolean, detail: string | undefined): void {
