@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { readProc } from "../../src/io/process/proc-files.ts";
 import { ROOT } from "../../src/tools/build/checkout.ts";
 import { removeDirectory } from "../../src/tools/lab/at-end.ts";
 import { pidsIn, removeNamespace } from "../../src/tools/lab/lab-commands.ts";
-import { allPids, commandOf, tryKill } from "../../src/tools/lab/process-tree.ts";
+import { allPids, tryKill } from "../../src/tools/lab/process-tree.ts";
 import { hasKeepalived } from "../support/keepalived-lab.ts";
 import { IPMI, lacks, NAMESPACES } from "../support/prerequisites.ts";
 
@@ -145,7 +146,8 @@ class Program {
   readonly processes = (): number[] =>
     allPids().filter(
       (pid) =>
-        environmentOf(pid).includes(this.#directory) || commandOf(pid).includes(this.#directory),
+        readProc(pid, "environ").includes(this.#directory) ||
+        commandOf(pid).includes(this.#directory),
     );
 
   async expectNothingLeft(): Promise<void> {
@@ -171,10 +173,6 @@ class Program {
   }
 }
 
-function environmentOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/environ`, "utf8");
-  } catch {
-    return "";
-  }
+function commandOf(pid: number): string {
+  return readProc(pid, "cmdline").replaceAll("\0", " ");
 }

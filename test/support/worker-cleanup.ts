@@ -1,6 +1,7 @@
 import type { Millis } from "../../src/core/units.ts";
+import { readProc } from "../../src/io/process/proc-files.ts";
 import { atEnd } from "../../src/tools/lab/at-end.ts";
-import { allPids, commandOf, parentOf, tryKill } from "../../src/tools/lab/process-tree.ts";
+import { allPids, parentOf, tryKill } from "../../src/tools/lab/process-tree.ts";
 
 const CLEANUP_MS: Millis = 30_000;
 
@@ -19,6 +20,7 @@ export function setup(): () => void {
 
 function workers(): number[] {
   return allPids().filter(
-    (pid) => parentOf(pid) === process.pid && commandOf(pid).includes("/workers/forks.js"),
+    (pid) =>
+      parentOf(pid) === process.pid && readProc(pid, "cmdline").includes("/workers/forks.js"),
   );
 }

@@ -71,15 +71,6 @@ export function nameOf(pid: number): string {
   }
 }
 
-/** The command line of a process; empty once it has ended, even before it is reaped. */
-export function commandOf(pid: number): string {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ");
-  } catch {
-    return "";
-  }
-}
-
 export function parentOf(pid: number): number | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
