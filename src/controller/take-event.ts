@@ -171,7 +171,7 @@ function stepRestarts(
       tickRestarts(node, restarts);
       break;
     case "begin":
-      beginRestart(node, restarts, leave, input.isCutOff);
+      beginRestart(node, restarts, leave, input);
       break;
     case "back-soon":
       awaitNode(node, restarts, input.node, input.forMs);

@@ -83,7 +83,10 @@ export function takeInput(parts: NodeParts, input: Exclude<NodeInput, { kind: "t
       break;
     case "shutdown":
       if (input.mode === "leave") beginLeave(node, parts.leadership.leave, parts.planning.executor);
-      else node.events.add("restarts", { kind: "begin", isCutOff: isCutOff(parts) });
+      else {
+        const { seats } = parts.peers.membership;
+        node.events.add("restarts", { kind: "begin", isCutOff: isCutOff(parts), seats });
+      }
       break;
   }
 }

@@ -289,9 +289,9 @@ export class RealWorld implements World {
     this.definitionSync.update({ ...committed, history: this.#parts.history() });
   }
   exit(exit: NodeExit): void {
-    const { code, guardMs, isAwaited } = exit;
+    const { code, guardMs, isAwaited, seats = [] } = exit;
     if (guardMs !== undefined) {
-      if (isAwaited) this.#parts.restartDeadline.save(monotonic() + guardMs);
+      if (isAwaited) this.#parts.restartDeadline.save(monotonic() + guardMs, seats);
       this.#parts.guardian.setGrace(guardMs);
       this.watchdogDevice?.expectRestart(guardMs);
     }

@@ -4,7 +4,7 @@ import type { Millis } from "../core/units.ts";
 import type { PeerEvent, Share } from "../model/cluster/peer.ts";
 import type { QuorumSettings } from "../model/definition/definition.ts";
 import type { QuorumQuestion, TieBreakVerdict } from "./quorum.ts";
-import type { SeatSupport } from "./seats.ts";
+import type { InheritedSeats, SeatSupport } from "./seats.ts";
 import type { View } from "./view.ts";
 
 export interface MembershipOptions {
@@ -16,6 +16,7 @@ export interface MembershipOptions {
   readonly formDelayMs: Millis;
   /** How long two living nodes may not hear each other before one is left out. Default 500. */
   readonly graceMs?: Millis;
+  readonly inheritedSeats?: InheritedSeats;
   /** This node's current share of the exclusive resources. */
   readonly ownShare?: () => Share | undefined;
 }

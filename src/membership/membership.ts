@@ -81,7 +81,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
     this.#settings = options.quorum;
     this.#formDelayMs = options.formDelayMs;
     this.#matrix = new LinkMatrix(options.self, options.graceMs ?? 500);
-    this.#seats = new Seats(options.self, options.graceMs ?? 500);
+    this.#seats = new Seats(options.self, options.graceMs ?? 500, options.inheritedSeats);
     this.#seats.define(options.nodes.map(({ name }) => name));
     this.#hub = new Hub({
       ...{ self: options.self, heard: this.#heard, matrix: this.#matrix, seats: this.#seats },
@@ -109,6 +109,11 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   /** The members whose daemons are restarting. */
   get reserved(): ReadonlySet<string> {
     return this.#seats.reserved;
+  }
+
+  /** The seats that this node holds, which its next daemon inherits. */
+  get seats(): readonly string[] {
+    return this.#seats.held;
   }
 
   /** The version of the definition that each living node says it runs. */
@@ -277,6 +282,7 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   // --- Choosing the members.
 
   #form(): void {
+    this.#seats.checkInherited(this.#knownAt, this.#heard.values());
     const mutual = this.#mutual();
     const { decision, exclusions } = this.#hub.decide(mutual);
     const before = new Map(this.#view?.peers.map((peer) => [peer.name, peer.incarnation]));

@@ -6,6 +6,12 @@ import type { HeardPeer } from "./link-matrix.ts";
 /** Whether the other nodes follow the rules for seats: all do, one does not, or some have never been heard. */
 export type SeatSupport = "all" | "lacking" | "unknown";
 
+/** The seats that the previous daemon held when it announced its restart, and how long they are kept. */
+export interface InheritedSeats {
+  readonly names: readonly string[];
+  readonly until: Instant;
+}
+
 /** Nodes that start together have met within this time, however short the advertisement interval is. */
 const SETTLE_MIN_MS: Millis = 500;
 
@@ -23,6 +29,9 @@ const JOIN_MAX_MS: Millis = 1_000;
  *    with a part of the view. A node that hears holders and has no seat is *waiting*.
  * 4. Without holders, a node joins a view if it has two-way contact with all members. If it lacks that, the hub
  *    decides who stays (`view-formation.ts`), and no member has a claim.
+ * 5. After an announced restart, the new daemon inherits the seats. It keeps each of them until that member has
+ *    joined, the time is up, or a holder has no seat for this node. Otherwise it could hear a waiting node first,
+ *    and form a quorum with it.
  */
 export class Seats {
   support: SeatSupport = "unknown";
@@ -35,13 +44,18 @@ export class Seats {
   readonly #decoded = new Map<string, ReadonlySet<string>>();
   /** Each node's last advertised share. The hub may have lost contact with the node that serves. */
   readonly #shares = new Map<string, Share>();
+  /** Rule 5: the members of the previous daemon that have not joined this one yet. */
+  readonly #inherited: Set<string>;
+  readonly #inheritedUntil: Instant | undefined;
   #held: ReadonlySet<string> | undefined;
   #holdsAt: Instant | undefined;
   #waitsAt: Instant | undefined;
   #isWaiting = false;
 
-  constructor(self: string, graceMs: Millis) {
+  constructor(self: string, graceMs: Millis, inherited?: InheritedSeats) {
     this.#self = self;
+    this.#inherited = new Set(inherited?.names.filter((name) => name !== self));
+    this.#inheritedUntil = inherited?.until;
     this.#settleMs = Math.max(SETTLE_MIN_MS, graceMs);
   }
 
@@ -54,12 +68,21 @@ export class Seats {
     return this.#held !== undefined;
   }
 
+  /** Empty unless this node is a holder. */
+  get held(): readonly string[] {
+    return [...(this.#held ?? [])];
+  }
+
   get isWaiting(): boolean {
     return this.#isWaiting;
   }
 
   nextDeadline(): Instant | undefined {
-    return earliest([this.#holdsAt, this.#isWaiting ? undefined : this.#waitsAt]);
+    return earliest([
+      this.#holdsAt,
+      this.#isWaiting ? undefined : this.#waitsAt,
+      this.#inherited.size > 0 ? this.#inheritedUntil : undefined,
+    ]);
   }
 
   /** A new incarnation was heard. It is probably starting together with this node. */
@@ -100,6 +123,19 @@ export class Seats {
     return BigInt(`0b0${bits.reverse().join("")}`).toString(16);
   }
 
+  /** Rule 5: gives up the inherited seats if they are outdated. To be called before each view is formed. */
+  checkInherited(now: Instant, heard: Iterable<HeardPeer>): void {
+    if (this.#inherited.size === 0) return;
+    const isLeftOut = [...heard].some((peer) => this.of(peer)?.has(this.#self) === false);
+    if (isLeftOut) this.#held = undefined;
+    if (isLeftOut || now >= this.#inheritedUntil!) this.#inherited.clear();
+  }
+
+  /** The nodes that have a seat although they may not be members at present. */
+  #kept(): ReadonlySet<string> {
+    return this.#inherited.size === 0 ? this.reserved : this.#inherited.union(this.reserved);
+  }
+
   /** Rules 2 to 4: the peers that may be members. `isMember` says which of them already are. */
   admit(peers: readonly HeardPeer[], isMember: (peer: HeardPeer) => boolean): readonly HeardPeer[] {
     if (this.#held !== undefined) return this.#withNewcomers(peers, isMember);
@@ -114,12 +150,12 @@ export class Seats {
     peers: readonly HeardPeer[],
     isInside: (peer: HeardPeer) => boolean,
   ): readonly HeardPeer[] {
-    const hasSeat = (peer: HeardPeer): boolean => isInside(peer) || this.reserved.has(peer.name);
+    const kept = this.#kept();
+    const hasSeat = (peer: HeardPeer): boolean => isInside(peer) || kept.has(peer.name);
     const admitted = peers.filter(hasSeat);
     if (admitted.length === peers.length) return peers;
-    // A newcomer's contact with a restarting member cannot be known.
-    if ([...this.reserved].some((name) => !admitted.some((peer) => peer.name === name)))
-      return admitted;
+    // A newcomer's contact with an absent member cannot be known.
+    if ([...kept].some((name) => !admitted.some((peer) => peer.name === name))) return admitted;
     for (const peer of peers.filter((each) => !hasSeat(each))) {
       const reaches = (member: HeardPeer): boolean =>
         member.hears.has(peer.name) && peer.hears.has(member.name);
@@ -135,9 +171,10 @@ export class Seats {
     heard: Iterable<HeardPeer>,
     hasQuorum: (names: ReadonlySet<string>) => boolean,
   ): void {
-    const seats = new Set([this.#self, ...members.map(({ name }) => name), ...this.reserved]);
+    const seats = new Set([this.#self, ...members.map(({ name }) => name), ...this.#kept()]);
     const isQuorate = hasQuorum(seats);
-    const isSeated = this.isSeatedAmong(members);
+    const isSeated = this.#inherited.size > 0 || this.isSeatedAmong(members);
+    for (const { name } of members) this.#inherited.delete(name);
     const isSettling = isQuorate && !isSeated && this.support === "all";
     this.#holdsAt = isSettling ? (this.#holdsAt ?? now + this.#settleMs) : undefined;
     const isDue = this.#holdsAt !== undefined && now >= this.#holdsAt;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { HeardPeer } from "../../src/membership/link-matrix.ts";
-import { Seats } from "../../src/membership/seats.ts";
+import { type InheritedSeats, Seats } from "../../src/membership/seats.ts";
 
 const NAMES = ["a", "b", "c", "d", "e"];
 const SETTLE_MS = 500;
@@ -14,8 +14,8 @@ function peer(name: string, hears: string, seats?: string): HeardPeer {
 
 const hasQuorum = (names: ReadonlySet<string>) => names.size >= 3;
 
-function nodeA(support = "all") {
-  const seats = Object.assign(new Seats("a", SETTLE_MS), { support });
+function nodeA(support = "all", inherited?: InheritedSeats) {
+  const seats = Object.assign(new Seats("a", SETTLE_MS, inherited), { support });
   seats.define(NAMES);
   return {
     seats,
@@ -107,5 +107,46 @@ describe("admission", () => {
     expect(seats.isWaiting).toBe(false);
     sees(SETTLE_MS, [], holders);
     expect(seats.isWaiting).toBe(true);
+  });
+});
+
+describe("inherited seats", () => {
+  const UNTIL = 6_000;
+  const D = peer("d", "ab");
+
+  function restarted() {
+    const node = nodeA("all", { names: ["a", "b", "c"], until: UNTIL });
+    node.sees(0, []);
+    return node;
+  }
+
+  test("are advertised before any member is heard", () => {
+    expect(restarted().seats.advertised()).toBe("7");
+  });
+
+  test("keep a newcomer out until all members have joined", () => {
+    const { admits, sees } = restarted();
+    expect(admits([B, D])).toBe("b");
+    sees(1, [B, C]);
+    // c is now an ordinary member, and its loss frees its seat.
+    expect(admits([B, D], "b")).toBe("bd");
+  });
+
+  test("end when their time is up", () => {
+    const { seats, admits } = restarted();
+    expect(seats.nextDeadline()).toBe(UNTIL);
+    seats.checkInherited(UNTIL - 1, []);
+    expect(admits([B, D])).toBe("b");
+    seats.checkInherited(UNTIL, []);
+    expect([admits([B, D]), seats.nextDeadline()]).toEqual(["bd", undefined]);
+  });
+
+  test("end when a holder has no seat for this node", () => {
+    const { seats, admits, sees } = restarted();
+    const holders = [peer("b", "acd", "bcd"), peer("c", "abd", "bcd")];
+    seats.checkInherited(1, holders);
+    expect(admits(holders)).toBe("");
+    sees(1, [], holders);
+    expect(seats.advertised()).toBeUndefined();
   });
 });

@@ -1,6 +1,7 @@
 import type { NodeExit } from "../../src/controller/contracts/node-io.ts";
 import type { Instant, Millis, WallTime } from "../../src/core/units.ts";
 import type { DeviceCommand, DeviceOutcome } from "../../src/fencing/fence-types.ts";
+import type { AnnouncedRestart } from "../../src/io/guardian/restart-deadline.ts";
 import type { StartedResource } from "../../src/model/agents/operation.ts";
 import type { TieBreakerAnswer } from "../../src/model/cluster/vote-register.ts";
 import { NO_HOLD } from "../../src/model/definition/grace-period.ts";
@@ -53,8 +54,8 @@ export class SimulatedHost {
   #incarnation = 0;
   #requestId = 0;
   #isNetworkToBeTold = false;
-  /** The last daemon said that it would be back by then. */
-  #awaitedUntil: Instant | undefined;
+  /** The last daemon said that it would be back by then, and left its seats. */
+  #awaited: AnnouncedRestart = {};
   /** While the daemon is being upgraded: after so long the new one starts. */
   #upgradeMs: Millis | undefined;
   readonly #deviceCalls = new Map<number, () => void>();
@@ -195,10 +196,10 @@ export class SimulatedHost {
   }
 
   /** Takes the restart deadline that the previous daemon left for the next one. */
-  awaited(): { readonly awaitedUntil?: Instant } {
-    const until = this.#awaitedUntil;
-    this.#awaitedUntil = undefined;
-    return until === undefined ? {} : { awaitedUntil: until };
+  awaited(): AnnouncedRestart {
+    const awaited = this.#awaited;
+    this.#awaited = {};
+    return awaited;
   }
 
   /** SIGUSR2: the daemon ends and leaves its resources running; the new one starts in a moment. */
@@ -356,7 +357,10 @@ export class SimulatedHost {
         break;
       case "exit":
         this.#tell(() => `daemon exits (${output.code}): ${output.reason}`);
-        if (output.isAwaited === true) this.#awaitedUntil = this.now() + (output.guardMs ?? 0);
+        if (output.isAwaited === true) {
+          const { guardMs = 0, seats = [] } = output;
+          this.#awaited = { awaitedUntil: this.now() + guardMs, seats };
+        }
         this.#exit(output);
         break;
       case "note":

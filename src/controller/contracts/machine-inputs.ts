@@ -47,7 +47,7 @@ export interface MachineInputs {
 export type RestartInput =
   | { readonly kind: "tick" }
   /** The daemon must exit and leave its resources running. */
-  | { readonly kind: "begin"; readonly isCutOff: boolean }
+  | { readonly kind: "begin"; readonly isCutOff: boolean; readonly seats: readonly string[] }
   /** A peer announces its restart. */
   | { readonly kind: "back-soon"; readonly node: string; readonly forMs: Millis }
   /** A peer confirms this node's restart. */

@@ -157,6 +157,8 @@ export interface NodeExit {
   readonly guardMs?: Millis;
   /** Peers wait at least `guardMs` for the next daemon. */
   readonly isAwaited?: boolean;
+  /** The seats that the next daemon inherits (`membership/seats.ts`). */
+  readonly seats?: readonly string[];
 }
 
 /** A write to the node's storage. Undefined `bytes` remove the key. */

@@ -25,6 +25,8 @@ export interface NodeOptions {
   readonly timeline?: readonly TimelineEntry[];
   /** The previous daemon announced its restart, and the peers wait at least until this time. */
   readonly awaitedUntil?: Instant;
+  /** The seats that the previous daemon held at that announcement. */
+  readonly seats?: readonly string[];
   /** Delays the listening period until messaging reports whether this node can send. */
   readonly awaitsLinks?: boolean;
   /** The zone (IANA name) of the schedules in the definition; UTC where absent. */

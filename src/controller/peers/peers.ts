@@ -4,7 +4,7 @@ import { SplitArbitration } from "../../membership/split-arbitration.ts";
 import type { View } from "../../membership/view.ts";
 import type { NodeOptions } from "../contracts/node-start.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
-import { Listening } from "../definition/listening.ts";
+import { Listening, listeningMs } from "../definition/listening.ts";
 import type { Planning } from "../planning/node-planning.ts";
 import { arbitrationSettings } from "../settings/quorum-policy.ts";
 import { AdvertWriter } from "./advert-writer.ts";
@@ -58,10 +58,13 @@ export class Peers {
     const { self, incarnation, definition, stored, now } = options;
     const { nodes, quorum, messaging } = definition;
     const { advertIntervalMs } = messaging;
+    // The seats are kept for as long as this daemon listens for its peers.
+    const until = Math.max(now + listeningMs(advertIntervalMs), options.awaitedUntil ?? now);
     this.membership = new Membership({
       ...{ self, incarnation, nodes, quorum },
       formDelayMs: FORM_DELAY_MS,
       graceMs: 5 * advertIntervalMs,
+      inheritedSeats: { names: options.seats ?? [], until },
       ownShare: () => this.advert.serves,
     });
     this.lastContacts = new LastContacts(now);

@@ -3,6 +3,7 @@ import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
 import type { LostNode, View } from "../../membership/view.ts";
 import { RESTART_LIMIT_MS } from "../../model/cluster/watchdog-times.ts";
+import type { RestartInput } from "../contracts/machine-inputs.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 import type { LeaveSequence } from "../leadership/leave-sequence.ts";
@@ -53,6 +54,8 @@ export class Restarts {
   askedUntil: Instant | undefined;
   /** At least one peer was asked to wait. */
   isAwaited = false;
+  /** The seats that this node held when it asked. */
+  seats: readonly string[] = [];
   /** Nodes that will be back. */
   readonly awaited = new Map<string, AwaitedNode>();
   /** Rule 5: losses that are not in the timeline so far. */
@@ -69,7 +72,7 @@ export function beginRestart(
   node: ThisNode,
   restarts: Restarts,
   leave: LeaveSequence,
-  isCutOff: boolean,
+  { isCutOff, seats }: Extract<RestartInput, { kind: "begin" }>,
 ): void {
   if (restarts.asked !== undefined || leave.active) return;
   if (isCutOff) {
@@ -82,6 +85,7 @@ export function beginRestart(
   restarts.asked = new Set(others);
   restarts.askedUntil = node.now + CONFIRM_MS;
   restarts.isAwaited = others.length > 0;
+  restarts.seats = seats;
   for (const name of others) node.send(name, { t: "back-soon", forMs: AWAITED_MS });
   endIfConfirmed(node, restarts);
 }
@@ -227,6 +231,7 @@ function end(node: ThisNode, restarts: Restarts, guardMs: Millis | undefined): v
     node.out.push(note("warn", "restart-unconfirmed", message, { nodes: unheard }));
   }
   const reason = "stopped, resources left running";
-  const promise = guardMs === undefined ? {} : { guardMs, isAwaited: restarts.isAwaited };
+  const { isAwaited, seats } = restarts;
+  const promise = guardMs === undefined ? {} : { guardMs, isAwaited, seats };
   node.out.push({ kind: "exit", code: 0, reason, ...promise });
 }
