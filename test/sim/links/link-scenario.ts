@@ -20,6 +20,9 @@ type Hosts = [SimulatedHost, SimulatedHost, SimulatedHost, SimulatedHost, Simula
 
 const BOOT_MS = 500;
 
+/** Longer than a grace period, a fencing and a boot, several times over. */
+export const LASTING_MS = 60_000;
+
 /** A running cluster for a scripted test. `hosts` are in the order of the pattern: the DC first, then the server. */
 export function linkScenario(
   changes: Partial<LinkCase> = {},
@@ -70,6 +73,22 @@ export function linkScenario(
       return report!;
     },
   };
+}
+
+/** The third node is off, and its link to the server is broken. */
+export function beforeBoot(...options: Parameters<typeof linkScenario>) {
+  const site = linkScenario(...options);
+  const [dc, server, other] = site.hosts;
+  site.shutDown(other);
+  site.strike();
+  return { ...site, dc, server, other };
+}
+
+export function withWaitingNode(...options: Parameters<typeof linkScenario>) {
+  const site = beforeBoot(...options);
+  site.boot(site.other);
+  site.cluster.runFor(10_000);
+  return site;
 }
 
 /** Starts a resource as a unit does that is enabled at boot. */

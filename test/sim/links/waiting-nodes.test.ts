@@ -6,30 +6,15 @@ import type { ClusterRun } from "../cluster-simulation.ts";
 import { withPeersAt } from "../earlier-peers.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
 import { dcOf } from "../small-cluster.ts";
-import { linkScenario, startByInit } from "./link-scenario.ts";
-
-/** Longer than a grace period, a fencing and a boot, several times over. */
-const LASTING_MS = 60_000;
+import {
+  beforeBoot,
+  LASTING_MS,
+  linkScenario,
+  startByInit,
+  withWaitingNode,
+} from "./link-scenario.ts";
 
 const POLICIES = ["stop", "freeze", "ignore", "demote", "suicide"] as const;
-
-/** The third node is off, and its link to the server is broken. */
-function beforeBoot(...options: Parameters<typeof linkScenario>) {
-  const site = linkScenario(...options);
-  const [dc, server, other] = site.hosts;
-  site.shutDown(other);
-  site.strike();
-  return { ...site, dc, server, other };
-}
-
-type Site = ReturnType<typeof linkScenario>;
-
-function withWaitingNode(...options: Parameters<typeof linkScenario>) {
-  const site = beforeBoot(...options);
-  site.boot(site.other);
-  site.cluster.runFor(10_000);
-  return site;
-}
 
 describe("a broken link between two data nodes", () => {
   test.each([1, 2, 3])(
@@ -119,50 +104,6 @@ describe("a broken link between two data nodes", () => {
       cluster.runFor(LASTING_MS);
       expect({ losses, starts }).toEqual({ losses: [], starts: [] });
       expect(membersOf(dc)).toEqual([dc.name, server.name]);
-    },
-  );
-});
-
-describe("a member whose daemon has restarted", () => {
-  /** Runs until the old daemon has ended, calls `meanwhile`, and runs until the new one has started. */
-  function restart({ cluster }: Site, host: SimulatedHost, meanwhile: () => void): void {
-    host.upgradeDaemon(500);
-    expect(cluster.runUntil(() => host.daemon === undefined, 2_000, 1)).toBe(true);
-    meanwhile();
-    expect(cluster.runUntil(() => host.daemon !== undefined, 2_000, 1)).toBe(true);
-  }
-
-  test("does not admit a waiting node that it hears first", () => {
-    const site = withWaitingNode({ moreProperties: ", grace-period: 0" });
-    const { cluster, dc, server, other, losses, starts, membersOf } = site;
-    const members = membersOf(dc);
-    restart(site, dc, () => site.cut(dc, [server]));
-    const isAdmitted = () =>
-      membersOf(dc)!.includes(other.name) || membersOf(other)!.includes(dc.name);
-    expect(cluster.runUntil(isAdmitted, 100, 1)).toBe(false);
-    site.mend(dc, [server]);
-    expect(cluster.runUntil(isAdmitted, 10_000, 10)).toBe(false);
-    expect({ losses, starts }).toEqual({ losses: [], starts: [] });
-    expect(membersOf(dc)).toEqual(members);
-  });
-
-  test.each([
-    { fencing: "device", service: "single" },
-    { fencing: "none", service: "address" },
-  ] as const)(
-    "admits the waiting node, and keeps its $service resource, if the other member has died",
-    (setup) => {
-      const cuts = [
-        [0, 2],
-        [2, 0],
-      ] as const;
-      const site = withWaitingNode({ ...setup, cuts, witness: "none" });
-      const { cluster, dc, server, other, losses, starts, owners, membersOf } = site;
-      restart(site, server, () => dc.powerOff());
-      expect(cluster.runUntil(() => membersOf(server)!.includes(other.name), 7_000)).toBe(true);
-      cluster.runFor(LASTING_MS);
-      expect({ losses, starts }).toEqual({ losses: [dc.name], starts: [] });
-      expect(owners()).toEqual([server.name]);
     },
   );
 });
