@@ -4,6 +4,7 @@ import {
   startsWithoutAdmission,
   unadmittedMembers,
 } from "./admission/acting-limits.ts";
+import { settlingWait } from "./admission/settling-view.ts";
 import { isActing } from "./contracts/node-facts.ts";
 import type { NodeOrder } from "./contracts/node-message.ts";
 import { activates } from "./fencing/overlaps.ts";
@@ -37,6 +38,8 @@ export const HOLD_RULES: HoldRules<NodeParts> = {
       waitFor(nodesStillReleasing(node, peers.releaseWaits, planning.coordinator.status)),
     TIE_BREAKER: ({ node, peers }) =>
       peers.arbitration.isDeciding() ? { nodes: node.view?.quorum.missing ?? [] } : undefined,
+    SETTLING: ({ node, peers, admission }) =>
+      settlingWait(node, peers.membership, admission.waiting),
     LOST_AGAIN: ({ node, peers }) => reunionWait(node, peers.reunions),
     QUORUM_MAY_RETURN: ({ node, peers }) => quorumWait(node, peers.lostQuorum),
     RETURNING: ({ fencing }) => waitFor(fencing.departures.returningMembers()),

@@ -14,7 +14,7 @@ import {
   type QuorumVerdict,
   type TieBreakVerdict,
 } from "./quorum.ts";
-import { Seats } from "./seats.ts";
+import { Seats, type Settling } from "./seats.ts";
 import { type LostNode, peersNotIn, type View, type ViewPeer } from "./view.ts";
 import {
   areTogether,
@@ -114,6 +114,10 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
   /** The seats that this node holds, which its next daemon inherits. */
   get seats(): readonly string[] {
     return this.#seats.held;
+  }
+
+  get settling(): Settling | undefined {
+    return this.#seats.settling;
   }
 
   /** The version of the definition that each living node says it runs. */
@@ -267,9 +271,8 @@ export class Membership implements Machine<MembershipInput, MembershipOutput> {
         known?.advert.viewId === advert.viewId ? known.decision : parseViewId(advert.viewId);
       this.#heard.set(name, { name, incarnation, advert, decision, hears });
       this.#seats.noteShare(name, advert.serves);
-      if (isSame) return;
-      this.#seats.noteArrival();
-      this.#timers.set("form", now + this.#formDelayMs);
+      if (!isSame || !hears.isSubsetOf(known.hears)) this.#seats.noteArrival(this.#knownAt);
+      if (!isSame) this.#timers.set("form", now + this.#formDelayMs);
     }
   }
 

@@ -12,8 +12,21 @@ export interface InheritedSeats {
   readonly until: Instant;
 }
 
+/** The time after a view has gained quorum, during which the hub may still exchange its members. */
+export interface Settling {
+  readonly endsAt: Instant;
+  /** A node without a seat has had time to notice that it is waiting, and to report that it runs nothing. */
+  readonly reportsBy: Instant;
+}
+
 /** Nodes that start together have met within this time, however short the advertisement interval is. */
 const SETTLE_MIN_MS: Millis = 500;
+
+/** A view settles one advertisement interval after the grace time, so that the hub's decision arrives first. */
+const SETTLE_SHARE = 1.2;
+
+/** Arrivals prolong the settling to at most this many times its length. */
+const SETTLE_TIMES_MAX = 2;
 
 /** An ordinary join takes less than this time, however long the advertisement interval is. */
 const JOIN_MAX_MS: Millis = 1_000;
@@ -21,9 +34,10 @@ const JOIN_MAX_MS: Millis = 1_000;
 /**
  * Keeps newcomers from displacing the members of a quorate view.
  *
- * 1. A node becomes a *holder* when its view has had quorum for a moment, or when a holder admits it. It
- *    advertises the *seats*: its members, and those whose daemons are restarting. It remains a holder for as
- *    long as the seats have quorum.
+ * 1. A node becomes a *holder* when its view has settled, or when a holder admits it. A view has settled when it
+ *    has quorum, and the hub has had time to judge the links of the last node that arrived. A holder advertises
+ *    the *seats*: its members, and those whose daemons are restarting. It remains a holder for as long as the
+ *    seats have quorum.
  * 2. A holder admits a node without a seat only if that node has two-way contact with every seat.
  * 3. Any other node accepts a holder only if that holder has given it a seat. So it cannot form a second quorum
  *    with a part of the view. A node that hears holders and has no seat is *waiting*.
@@ -39,6 +53,7 @@ export class Seats {
   reserved: ReadonlySet<string> = new Set();
   readonly #self: string;
   readonly #settleMs: Millis;
+  readonly #joinMs: Millis;
   /** The nodes of the definition, sorted. A seat is advertised as the bit at its node's index. */
   #names: readonly string[] = [];
   readonly #decoded = new Map<string, ReadonlySet<string>>();
@@ -48,7 +63,10 @@ export class Seats {
   readonly #inherited: Set<string>;
   readonly #inheritedUntil: Instant | undefined;
   #held: ReadonlySet<string> | undefined;
+  #heldSince: Instant | undefined;
   #holdsAt: Instant | undefined;
+  /** The latest time at which this node becomes a holder; undefined without quorum. */
+  #settlesBy: Instant | undefined;
   #waitsAt: Instant | undefined;
   #isWaiting = false;
 
@@ -56,7 +74,8 @@ export class Seats {
     this.#self = self;
     this.#inherited = new Set(inherited?.names.filter((name) => name !== self));
     this.#inheritedUntil = inherited?.until;
-    this.#settleMs = Math.max(SETTLE_MIN_MS, graceMs);
+    this.#settleMs = Math.max(SETTLE_MIN_MS, SETTLE_SHARE * graceMs);
+    this.#joinMs = Math.min(JOIN_MAX_MS, Math.max(SETTLE_MIN_MS, graceMs));
   }
 
   define(names: readonly string[]): void {
@@ -77,6 +96,12 @@ export class Seats {
     return this.#isWaiting;
   }
 
+  /** Undefined unless this node is a holder, or is going to be one. */
+  get settling(): Settling | undefined {
+    const endsAt = this.#holdsAt ?? this.#heldSince;
+    return endsAt === undefined ? undefined : { endsAt, reportsBy: endsAt + 2 * this.#joinMs };
+  }
+
   nextDeadline(): Instant | undefined {
     return earliest([
       this.#holdsAt,
@@ -85,9 +110,10 @@ export class Seats {
     ]);
   }
 
-  /** A new incarnation was heard. It is probably starting together with this node. */
-  noteArrival(): void {
-    this.#holdsAt = undefined;
+  /** This node or a peer has begun to hear another node, whose links the hub has yet to judge. */
+  noteArrival(now: Instant): void {
+    if (this.#holdsAt !== undefined)
+      this.#holdsAt = Math.min(this.#settlesBy!, now + this.#settleMs);
   }
 
   noteShare(name: string, share: Share | undefined): void {
@@ -173,6 +199,8 @@ export class Seats {
   ): void {
     const seats = new Set([this.#self, ...members.map(({ name }) => name), ...this.#kept()]);
     const isQuorate = hasQuorum(seats);
+    const longestMs = SETTLE_TIMES_MAX * this.#settleMs;
+    this.#settlesBy = isQuorate ? (this.#settlesBy ?? now + longestMs) : undefined;
     const isSeated = this.#inherited.size > 0 || this.isSeatedAmong(members);
     for (const { name } of members) this.#inherited.delete(name);
     const isSettling = isQuorate && !isSeated && this.support === "all";
@@ -181,10 +209,10 @@ export class Seats {
     if (isDue) this.#holdsAt = undefined;
     const holds = isQuorate && (isSeated || isDue) && this.support !== "lacking";
     this.#held = holds ? seats : undefined;
+    this.#heldSince = holds ? (this.#heldSince ?? now) : undefined;
     const offers = isQuorate ? [] : [...heard].flatMap((peer) => this.of(peer) ?? []);
     const isLeftOut = offers.length > 0 && !offers.some((names) => names.has(this.#self));
-    const joinMs = Math.min(JOIN_MAX_MS, this.#settleMs);
-    this.#waitsAt = isLeftOut ? (this.#waitsAt ?? now + joinMs) : undefined;
+    this.#waitsAt = isLeftOut ? (this.#waitsAt ?? now + this.#joinMs) : undefined;
     this.#isWaiting = this.#waitsAt !== undefined && now >= this.#waitsAt;
   }
 

@@ -3,7 +3,8 @@ import type { HeardPeer } from "../../src/membership/link-matrix.ts";
 import { type InheritedSeats, Seats } from "../../src/membership/seats.ts";
 
 const NAMES = ["a", "b", "c", "d", "e"];
-const SETTLE_MS = 500;
+const GRACE_MS = 500;
+const SETTLE_MS = 600;
 
 /** `hears` and `seats` are strings of node names. */
 function peer(name: string, hears: string, seats?: string): HeardPeer {
@@ -15,7 +16,7 @@ function peer(name: string, hears: string, seats?: string): HeardPeer {
 const hasQuorum = (names: ReadonlySet<string>) => names.size >= 3;
 
 function nodeA(support = "all", inherited?: InheritedSeats) {
-  const seats = Object.assign(new Seats("a", SETTLE_MS, inherited), { support });
+  const seats = Object.assign(new Seats("a", GRACE_MS, inherited), { support });
   seats.define(NAMES);
   return {
     seats,
@@ -47,6 +48,15 @@ describe("holding seats", () => {
     expect(seats.advertised()).toBe("7");
     sees(SETTLE_MS + 1, [B]);
     expect(seats.advertised()).toBeUndefined();
+  });
+
+  test("begins later after each arrival, up to a limit", () => {
+    const { seats, sees } = nodeA();
+    sees(0, [B, C]);
+    seats.noteArrival(100);
+    expect(seats.nextDeadline()).toBe(100 + SETTLE_MS);
+    seats.noteArrival(SETTLE_MS + 99);
+    expect(seats.nextDeadline()).toBe(2 * SETTLE_MS);
   });
 
   test("begins at once when a holder admits the node", () => {

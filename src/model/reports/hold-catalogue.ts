@@ -61,6 +61,12 @@ export const HOLDS = {
     reason: "The tie-breaker is about to decide which half of the nodes continues.",
     waitsFor: ({ nodes }) => `the tie-breaker to decide between this side and ${nodes}`,
   },
+  SETTLING: {
+    stage: "planning",
+    reason:
+      "Quorum was gained a moment ago, and a running node may yet be admitted or report that it runs nothing.",
+    waitsFor: ({ nodes, left }) => `a decision on whether ${nodes} can join, for up to ${left}`,
+  },
   LOST_AGAIN: {
     stage: "planning",
     reason: "A node was lost again right after a takeover, which may itself cut the network.",

@@ -47,3 +47,41 @@ describe("a member whose daemon has restarted", () => {
     },
   );
 });
+
+describe("a witness whose daemon has crashed while a node waits to join", () => {
+  /** The new daemon hears the server `lateMs` after the waiting node. */
+  function crash(site: Site, awayMs: number, lateMs: number): void {
+    const { cluster, dc, server } = site;
+    dc.crashDaemon();
+    cluster.runFor(awayMs);
+    if (lateMs > 0) site.cut(dc, [server]);
+    dc.startDaemon();
+    cluster.runFor(lateMs);
+    site.mend(dc, [server]);
+    cluster.runFor(20_000);
+  }
+
+  test.each([50, 700, 2_000])("keeps the server, which it hears %i ms late", (lateMs) => {
+    const site = withWaitingNode();
+    const { dc, server, losses, starts, owners, membersOf } = site;
+    crash(site, 500, lateMs);
+    expect({ losses, starts }).toEqual({ losses: [], starts: [] });
+    expect(owners()).toEqual([server.name]);
+    expect(membersOf(dc)).toEqual([dc.name, server.name]);
+  });
+
+  test("does not fence a server that keeps its resource under `freeze`, without a grace period", () => {
+    const site = withWaitingNode({ policy: "freeze", moreProperties: ", grace-period: 0" });
+    const { server, losses, starts, owners } = site;
+    crash(site, 3_000, 0);
+    expect({ losses, starts }).toEqual({ losses: [], starts: [] });
+    expect(owners()).toEqual([server.name]);
+  });
+
+  test("does not fence a former server that has stopped its resource, without a grace period", () => {
+    const site = withWaitingNode({ moreProperties: ", grace-period: 0" });
+    crash(site, 3_000, 0);
+    expect(site.losses).toEqual([]);
+    expect(site.owners()).toHaveLength(1);
+  });
+});
