@@ -25,6 +25,8 @@ export class AdvertWriter {
   #viewId = "";
   #quorate = false;
   #seats: string | undefined;
+  #hasHadQuorum = false;
+  #share: Share | undefined;
   #serves: Share | undefined;
   #last: AdvertBody | undefined;
   #digest: { active: readonly string[]; text: string } = { active: [], text: "" };
@@ -37,12 +39,16 @@ export class AdvertWriter {
   setView(viewId: string, quorate: boolean, seats: string | undefined): void {
     this.#viewId = viewId;
     this.#quorate = quorate;
+    this.#hasHadQuorum ||= quorate;
     this.#seats = seats;
   }
 
   /** Returns the new advertisement, or undefined if it is unchanged. */
   write(facts: AdvertFacts): AdvertBody | undefined {
     this.#follow(facts);
+    // What a node starts after it has lost quorum, under `no-quorum-policy: ignore`, gives it no claim to stay.
+    const hasGrown = (this.#share?.count ?? 0) > (this.#serves?.count ?? 0);
+    if (this.#quorate || !this.#hasHadQuorum || !hasGrown) this.#serves = this.#share;
     const body: AdvertBody = {
       priority: RAFT_DEFAULTS.priority,
       viewId: this.#viewId,
@@ -68,7 +74,7 @@ export class AdvertWriter {
     if (this.#digest.active === active) return;
     this.#digest = { active, text: digestOf(active) };
     const { priority, count } = share();
-    this.#serves = count === 0 ? undefined : { priority: Math.trunc(priority), count };
+    this.#share = count === 0 ? undefined : { priority: Math.trunc(priority), count };
   }
 }
 

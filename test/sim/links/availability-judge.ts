@@ -19,6 +19,8 @@ export interface Phase {
   readonly boots?: readonly string[];
   /** The node whose power the test cuts. That is a further fault, which may cost the quorum. */
   readonly resets?: string;
+  /** The node whose daemon crashes. That is a further fault if it serves, or if the service has no grace period. */
+  readonly crashes?: string;
 }
 
 /**
@@ -81,7 +83,8 @@ export class AvailabilityJudge implements Checker {
       if (what === "starts the service") this.slowestMs = Math.max(this.slowestMs, at - begin);
       if (at > begin + boundMs) problems.push(`${node} ${what} after ${Math.round(at - begin)} ms`);
     }
-    const stayers = members.filter((each) => each !== phase.resets);
+    const failed = site.isQuick || phase.crashes === owner?.name ? phase.crashes : undefined;
+    const stayers = members.filter((each) => each !== phase.resets && each !== failed);
     if (
       owner !== undefined &&
       quorateSides(site, stayers).some((side) => side.includes(owner.name))

@@ -19,10 +19,12 @@ export const FACTORS = {
 
 type Levels = { readonly [Name in keyof typeof FACTORS]: (typeof FACTORS)[Name][number] };
 
-export interface LinkCase extends LinkPattern, Levels {
+export interface LinkCase extends LinkPattern, Omit<Levels, "event"> {
+  /** `crash`: a daemon crashes and is started again, and its first contact with the server is late. */
+  readonly event: Levels["event"] | "crash";
   /** Its place in `linkCases`. It also seeds the simulation. */
   readonly id: number;
-  /** The number of the node that boots, is reset or restarts its daemon. */
+  /** The number of the node that boots, is reset, or whose daemon restarts or crashes. */
   readonly subject: number;
   readonly intervalMs: number;
   /** For scripted tests: further lines under `resources`. */
@@ -37,12 +39,20 @@ const ROWS = 5;
 /** Small clusters have few patterns, and are the most common. */
 const ROUNDS: Readonly<Record<number, number>> = { 2: 40, 3: 4 };
 
+/** The cases with a crash, for each pattern. */
+const CRASHES: Readonly<Record<number, number>> = { 2: 20, 3: 12 };
+
 /** One in this many cases has the default interval, which takes several times as long to simulate. */
 const DEFAULT_INTERVAL_EVERY = 10;
 
-/** Each pattern meets each level of each factor. The levels are shuffled, so that all their pairs occur too. */
 export function linkCases(): LinkCase[] {
   const random = new SeededRandom(1);
+  const combined = combinedCases(random);
+  return [...combined, ...crashCases(random, combined.length)];
+}
+
+/** Each pattern meets each level of each factor. The levels are shuffled, so that all their pairs occur too. */
+function combinedCases(random: SeededRandom): LinkCase[] {
   const cases: LinkCase[] = [];
   for (const pattern of linkPatterns()) {
     for (let round = 0; round < (ROUNDS[pattern.nodes] ?? 1); round++) {
@@ -53,7 +63,7 @@ export function linkCases(): LinkCase[] {
         const levels = Object.fromEntries(
           columns.map(([name, levels]) => [name, levels[row]]),
         ) as Levels;
-        const intervalMs = random.below(DEFAULT_INTERVAL_EVERY) === 0 ? 100 : 500;
+        const intervalMs = intervalFrom(random);
         cases.push({
           ...pattern,
           ...levels,
@@ -65,6 +75,32 @@ export function linkCases(): LinkCase[] {
     }
   }
   return cases;
+}
+
+/** The levels are random. In small clusters, each node crashes in turn. */
+function crashCases(random: SeededRandom, firstId: number): LinkCase[] {
+  const cases: LinkCase[] = [];
+  for (const pattern of linkPatterns()) {
+    const first = random.below(pattern.nodes);
+    for (let round = 0; round < (CRASHES[pattern.nodes] ?? 1); round++) {
+      const levels = Object.fromEntries(
+        Object.entries(FACTORS).map(([name, all]) => [name, all[random.below(all.length)]]),
+      ) as Levels;
+      cases.push({
+        ...pattern,
+        ...levels,
+        event: "crash",
+        id: firstId + cases.length,
+        subject: (first + round) % pattern.nodes,
+        intervalMs: intervalFrom(random),
+      });
+    }
+  }
+  return cases;
+}
+
+function intervalFrom(random: SeededRandom): number {
+  return random.below(DEFAULT_INTERVAL_EVERY) === 0 ? 100 : 500;
 }
 
 /** All levels, filled up with random ones, in random order. */

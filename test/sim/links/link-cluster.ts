@@ -17,6 +17,8 @@ export interface LinkCluster {
   readonly names: readonly string[];
   readonly witness: string | undefined;
   readonly preferred: string;
+  /** The service has no grace period. */
+  readonly isQuick: boolean;
   /** The settings in force. They differ from the case's where `config check` refuses that combination. */
   readonly settings: Pick<LinkCase, "policy" | "fencing"> & { readonly hasArbiter: boolean };
   /** Breaks the links of the pattern. */
@@ -60,7 +62,8 @@ export function linkCluster(
     for (const [a, b] of each.cuts)
       cluster.network.cutBetween([names[a]!], [names[b]!], cluster.links);
   };
-  return { cluster, names, witness, preferred: names[each.server]!, settings, strike };
+  const isQuick = fencing === "none" && (each.service === "address" || each.policy === "ignore");
+  return { cluster, names, witness, preferred: names[each.server]!, isQuick, settings, strike };
 }
 
 function definitionOf(

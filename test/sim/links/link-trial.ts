@@ -3,12 +3,14 @@ import type { SimulatedCluster } from "../simulated-cluster.ts";
 import type { SimulatedHost } from "../simulated-host.ts";
 import { AvailabilityJudge } from "./availability-judge.ts";
 import type { LinkCase } from "./link-cases.ts";
-import { linkCluster, startSettled } from "./link-cluster.ts";
+import { type LinkCluster, linkCluster, startSettled } from "./link-cluster.ts";
 
 const BOOT_MS = 500;
 /** A machine that was reset takes longer to boot than the others need to declare it lost. */
 const RESET_MS = 10_000;
 const RESTART_MS = 1_500;
+/** The service manager starts a crashed daemon again at once. */
+const CRASH_MS = 500;
 
 export interface LinkVerdict {
   readonly problems: readonly string[];
@@ -46,10 +48,29 @@ export function tryLinks(
         host.powerOn(RESET_MS);
       });
     } else if (each.event === "restart") play({}, () => host.upgradeDaemon(RESTART_MS));
+    else if (each.event === "crash")
+      play({ crashes: name }, () => crash(site, host, each.intervalMs));
   } catch (error) {
     problems.push(String(error));
   }
   return { problems, wasPromised: judge.wasPromised, slowestMs: judge.slowestMs };
+}
+
+/** The first frames between the new daemon and the server are lost, so that it hears the other nodes first. */
+function crash({ cluster, preferred, strike }: LinkCluster, host: SimulatedHost, lateMs: number) {
+  const { network, links, queue } = cluster;
+  const [own, server] = [[host.name], [preferred]];
+  host.crashDaemon();
+  queue.after(CRASH_MS, () => {
+    host.startDaemon();
+    if (host.name === preferred) return;
+    network.cutBetween(own, server, links);
+    network.cutBetween(server, own, links);
+    queue.after(lateMs, () => {
+      network.mendBetween(own, server, links);
+      strike();
+    });
+  });
 }
 
 export function shutDown(cluster: SimulatedCluster, host: SimulatedHost): void {

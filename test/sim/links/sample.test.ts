@@ -28,6 +28,7 @@ test.each([
   ["with `freeze`, nothing is taken from a node that a member hears", 6915],
   ["with `ignore`, nothing is taken from a node that a member hears", 18189],
   ["a node with quorum does not obey a DC that has lost its own", 18621],
+  ["with `ignore`, what an excluded node starts gives it no claim to stay", 19656],
 ])("%s (case %i)", (_title, id) => {
   expect(tryLinks(CASES[id]!).problems).toEqual([]);
 });
@@ -48,8 +49,8 @@ test("the number of patterns is that of the graphs with one or two marked nodes,
   ]);
 });
 
-test("each pattern meets each level of each factor", () => {
-  const levels = Object.values(FACTORS).flat().length;
+test("each pattern meets each level of each factor, and a crash", () => {
+  const levels = Object.values(FACTORS).flat().length + 1;
   const met = new Map<string, Set<string>>();
   for (const each of CASES) {
     const pattern = JSON.stringify([each.nodes, each.server, each.cuts]);
@@ -62,7 +63,7 @@ test("each pattern meets each level of each factor", () => {
 });
 
 test.each([2, 3, 4, 5])("with %i nodes, all pairs of levels occur", (size) => {
-  const cases = CASES.filter(({ nodes }) => nodes === size);
+  const cases = CASES.filter(({ nodes, event }) => nodes === size && event !== "crash");
   for (const a of NAMES)
     for (const b of NAMES.filter((name) => name > a))
       expect(new Set(cases.map((each) => `${each[a]} ${each[b]}`)).size, `${a}, ${b}`).toBe(
