@@ -110,7 +110,8 @@ export const PART_TABLE: readonly Row[] = [
     new OfflineSettings(node, planning.coordinator.status, definition.active, offline),
   ({ peers }) => peers.trust,
 
-  // Any part above may have ended a hold.
+  // Any part above may have ended a hold, also by a report that this node has sent to itself.
+  ownMessages,
   ({ holds }) => holds,
   // It only observes the result.
   (parts) => new HealthWatch(parts),
@@ -136,6 +137,16 @@ export const PART_TABLE: readonly Row[] = [
   ({ peers }) => peers.advertiser,
   (parts) => new ExitSequence(parts),
 ];
+
+/** The row that delivers this node's messages to itself, if there are any. */
+function ownMessages(parts: NodeParts): Part {
+  const role = new CoordinatorRole(parts);
+  return {
+    reconcile: () => {
+      if (parts.node.toSelf.length > 0) role.reconcile();
+    },
+  };
+}
 
 /** The row of a state machine. It is stepped only through events (`take-event.ts`), so its tick is one too. */
 function machine(
