@@ -21,6 +21,8 @@ export interface Phase {
   readonly resets?: string;
   /** The node whose daemon crashes. That is a further fault if it serves, or if the service has no grace period. */
   readonly crashes?: string;
+  /** The nodes that kept resources without quorum, and so were allowed to disarm their watchdogs. */
+  readonly disarmed?: readonly string[];
 }
 
 /**
@@ -126,7 +128,13 @@ function isPromised(
   phase: Phase,
   owner: string | undefined,
 ): boolean {
-  if (site.names.length > 2) return quorateSides(site, present).length > 0;
+  if (site.names.length > 2) {
+    const sides = quorateSides(site, present);
+    // A node that cannot be fenced must be able to report to whichever side forms.
+    const isHeard = (name: string) => (side: string[]) =>
+      side.some((member) => !site.cluster.network.isCut(name, 0, member));
+    return sides.length > 0 && (phase.disarmed ?? []).every((name) => sides.every(isHeard(name)));
+  }
   // One of two nodes continues through fencing or the arbiter, but waits for its peer after a boot.
   const hasBooted =
     phase.boots?.length === 2 || (phase.resets !== undefined && phase.resets === owner);

@@ -35,11 +35,16 @@ export function tryLinks(
     startSettled(site, each);
     const booting =
       { boot: [host], "boot-all": cluster.hosts.toReversed() }[each.event as string] ?? [];
-    for (const next of booting) shutDown(cluster, next);
+    const disarmed: string[] = [];
+    for (const next of booting) {
+      const isFrozen = !cluster.observe(next)?.quorate && next.world.active().size > 0;
+      if (isFrozen && each.fencing === "watchdog") disarmed.push(next.name);
+      shutDown(cluster, next);
+    }
     if (each.event === "boot-all") strike();
     else play({}, strike);
     if (booting.length > 0) {
-      play({ boots: booting.map((next) => next.name) }, () => {
+      play({ boots: booting.map((next) => next.name), disarmed }, () => {
         for (const next of booting) cluster.power.pressButton(next.name, BOOT_MS);
       });
     } else if (each.event === "reset") {
