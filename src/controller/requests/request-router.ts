@@ -62,6 +62,12 @@ const READ_ONLY: ReadonlySet<string> = new Set(["status", "explain", "what-if", 
 /** The most forwarded requests that may be pending; more are refused. */
 const FORWARDED_MAX = 1_000;
 
+/**
+ * Each daemon numbers its requests above those of its predecessor, whose answers may still arrive. An incarnation
+ * is the time of the start in milliseconds, so the product is a safe integer.
+ */
+const IDS_PER_INCARNATION = 100;
+
 interface Forwarded {
   readonly request: ControlRequest;
   readonly to: string;
@@ -192,7 +198,7 @@ export class RequestRouter {
       return;
     }
     this.#counter += 1;
-    const id = this.#counter;
+    const id = this.#ports.facts.incarnation * IDS_PER_INCARNATION + this.#counter;
     this.#forwarded.set(String(id), { request, to, respond });
     this.#timers.set(String(id), now + timeoutFor(request, this.#ports));
     this.#ports.send(to, { t: "ask", id, request });
