@@ -1,5 +1,6 @@
 import { earliest } from "../../core/timers.ts";
 import type { Instant, Millis } from "../../core/units.ts";
+import { requestId } from "../contracts/request-id.ts";
 import type { ThisNode } from "../contracts/this-node.ts";
 
 const ANSWER_MS: Millis = 3_000;
@@ -21,7 +22,7 @@ interface Challenge {
 export class Liveness {
   readonly #node: ThisNode;
   readonly #open = new Map<number, Challenge>();
-  #lastId = 0;
+  #counter = 0;
 
   constructor(node: ThisNode) {
     this.#node = node;
@@ -30,9 +31,10 @@ export class Liveness {
   /** Challenges the present incarnation of the target after a delay. Calls `done` once. */
   challenge(target: string, delayMs: Millis, done: Challenge["done"]): void {
     const incarnation = this.#node.members().get(target);
-    this.#lastId -= 1;
+    this.#counter += 1;
+    const id = -requestId(this.#node, this.#counter);
     const dueAt = this.#node.now + delayMs;
-    this.#open.set(this.#lastId, { target, incarnation, done, dueAt, isSent: false });
+    this.#open.set(id, { target, incarnation, done, dueAt, isSent: false });
   }
 
   /** Handles the answer to a challenge; returns false for other answers. */

@@ -46,7 +46,8 @@ export class AdvertWriter {
   /** Returns the new advertisement, or undefined if it is unchanged. */
   write(facts: AdvertFacts): AdvertBody | undefined {
     this.#follow(facts);
-    // What a node starts after it has lost quorum, under `no-quorum-policy: ignore`, gives it no claim to stay.
+    // The advertised share does not grow after a loss of quorum. Otherwise a copy that this node starts under
+    // `no-quorum-policy: ignore` could make the hub exclude the serving node.
     const hasGrown = (this.#share?.count ?? 0) > (this.#serves?.count ?? 0);
     if (this.#quorate || !this.#hasHadQuorum || !hasGrown) this.#serves = this.#share;
     const body: AdvertBody = {

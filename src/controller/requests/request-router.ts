@@ -7,6 +7,7 @@ import type { RouterInput } from "../contracts/machine-inputs.ts";
 import type { NodeFacts } from "../contracts/node-facts.ts";
 import type { NodeMessage } from "../contracts/node-message.ts";
 import { fail, type Respond } from "../contracts/replies.ts";
+import { requestId } from "../contracts/request-id.ts";
 import { isMoved, moved } from "../fencing/dc-handover.ts";
 import { FenceRepeats } from "./fence-repeats.ts";
 import { isHostRequest } from "./host-requests.ts";
@@ -61,12 +62,6 @@ const READ_ONLY: ReadonlySet<string> = new Set(["status", "explain", "what-if", 
 
 /** The most forwarded requests that may be pending; more are refused. */
 const FORWARDED_MAX = 1_000;
-
-/**
- * Each daemon numbers its requests above those of its predecessor, whose answers may still arrive. An incarnation
- * is the time of the start in milliseconds, so the product is a safe integer.
- */
-const IDS_PER_INCARNATION = 100;
 
 interface Forwarded {
   readonly request: ControlRequest;
@@ -198,7 +193,7 @@ export class RequestRouter {
       return;
     }
     this.#counter += 1;
-    const id = this.#ports.facts.incarnation * IDS_PER_INCARNATION + this.#counter;
+    const id = requestId(this.#ports.facts, this.#counter);
     this.#forwarded.set(String(id), { request, to, respond });
     this.#timers.set(String(id), now + timeoutFor(request, this.#ports));
     this.#ports.send(to, { t: "ask", id, request });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { hasMessageShape } from "../../src/controller/contracts/message-shape.ts";
+import { Liveness } from "../../src/controller/fencing/liveness.ts";
 import { RequestRouter } from "../../src/controller/requests/request-router.ts";
 import type { ControlReply } from "../../src/model/reports/control.ts";
 
@@ -32,4 +33,19 @@ test("a restarted daemon ignores the answer to a request of its predecessor", ()
   answer(ask.id, 2);
   expect(replies).toEqual([{ ok: true, result: { version: 2 } }]);
   expect(hasMessageShape(ask)).toBe(true);
+});
+
+test("the answer to a predecessor's challenge does not prove that a node is alive", () => {
+  const [before, after] = [STARTED_AT, STARTED_AT + 1].map((incarnation) => {
+    const sent: { id: number }[] = [];
+    const incarnations = new Map([["node2", 7]]);
+    const send = (_to: string, message: { id: number }) => sent.push(message);
+    const node = { self: "node1", now: 0, incarnation, incarnations, send };
+    const liveness = new Liveness({ ...node, members: () => incarnations } as never);
+    liveness.challenge("node2", 0, () => undefined);
+    liveness.reconcile();
+    return { liveness, id: sent[0]!.id };
+  });
+  expect(after!.liveness.answered("node2", before!.id)).toBe(false);
+  expect(after!.liveness.answered("node2", after!.id)).toBe(true);
 });
