@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { mayPeerBeActive, reasonToWait } from "../../src/drbd/awaited-peers.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
@@ -117,4 +118,43 @@ test("status explains a node that never started, and an excluded node explains i
     "lost: node2 continues without this side, which is cut off from node1",
     "lost: node3 continues without this side, which is cut off from node1",
   ]);
+});
+
+/** A cluster of three nodes, of which node3 has not started and has not been fenced yet. */
+function withoutNode3(text: (names: readonly string[]) => string): SimulatedCluster {
+  const { cluster } = smallCluster(5, profileOf("calm", 3), text);
+  for (const name of ["node1", "node2"]) cluster.host(name).startDaemon();
+  cluster.runFor(10_000);
+  return cluster;
+}
+
+test("a node that the DC has never seen is unclean until it is fenced, and DRBD waits for that", () => {
+  const cluster = withoutNode3((names) => smallDefinition(names));
+  const report = statusOf(cluster);
+  expect(report.nodes[2]).toMatchObject({ state: "unclean", why: { code: "UNSEEN" } });
+  expect(reasonToWait(report, [["node3"]])).toBe("node3 is lost, and not fenced yet");
+  expect(mayPeerBeActive(report, "disk")).toBe(true);
+
+  cluster.runUntil(() => statusOf(cluster).nodes[2]?.state !== "unclean", 60_000);
+  expect(statusOf(cluster).nodes[2]?.why?.code).toBe("FENCED");
+  expect(reasonToWait(statusOf(cluster), [["node3"]])).toBeUndefined();
+});
+
+test.each<[string, (names: readonly string[]) => string]>([
+  ["without fencing", (names) => smallDefinition(names, { fencing: "" })],
+  [
+    "without startup-fencing",
+    (names) => smallDefinition(names, { properties: "startup-fencing: false" }),
+  ],
+  [
+    "if it is a witness",
+    (names) =>
+      smallDefinition(names).replace(
+        "node3: 10.77.0.3",
+        "node3: { addresses: [10.77.0.3], role: witness }",
+      ),
+  ],
+])("a node that the DC has never seen is only offline %s", (_case, text) => {
+  const { nodes } = statusOf(withoutNode3(text));
+  expect(nodes[2]).toMatchObject({ state: "offline", why: { code: "UNSEEN" } });
 });

@@ -20,7 +20,7 @@ import type {
 } from "../../model/reports/status-report.ts";
 import { distrustWords, nodeWords } from "../../model/text/status-words.ts";
 import { awaitedTickets } from "../../policy/resource-ties.ts";
-import { stopsAllResources } from "../settings/cluster-properties.ts";
+import { isFencedIfUnseen, stopsAllResources } from "../settings/cluster-properties.ts";
 import { ticketsKnown } from "../state/collected-status.ts";
 import { failuresOf } from "../state/failure-reports.ts";
 import { agentWarnings, withReplication } from "./agent-reports.ts";
@@ -197,8 +197,11 @@ function absentState(source: ReportSource, name: string): { state: NodeState; wh
       const mayRun = definition.choices.fencingEnabled;
       return { state: mayRun ? "unclean" : "offline", why: { code: "LOST", mayRun, contact } };
     }
-    case undefined:
-      return { state: "offline", why: { code: dc === null ? "UNHEARD" : "UNSEEN", contact } };
+    case undefined: {
+      if (dc === null) return { state: "offline", why: { code: "UNHEARD", contact } };
+      const state = isFencedIfUnseen(definition, name) ? "unclean" : "offline";
+      return { state, why: { code: "UNSEEN", contact } };
+    }
   }
 }
 

@@ -1,4 +1,5 @@
-import { isTrue } from "../../core/written-boolean.ts";
+import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
+import type { Definition } from "../../model/definition/definition.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { Plan } from "../../model/reports/plan.ts";
@@ -13,6 +14,15 @@ export function stopsAllResources(policy: PolicyDefinition, plan: Plan | undefin
   return hasRule && plan !== undefined
     ? plan.stopsAll === true
     : isTrue(writtenProperty(policy, name));
+}
+
+/** Whether `startup-fencing` applies to a node. If that option depends on a rule, it counts as enabled. */
+export function isFencedIfUnseen({ choices, nodes, policy }: Definition, node: string): boolean {
+  return (
+    choices.fencingEnabled &&
+    parseBoolean(writtenProperty(policy, "startup-fencing")) !== false &&
+    nodes.some(({ name, role }) => name === node && role === "full")
+  );
 }
 
 /** Overrides a cluster option. It is removed from all other sets, since one may outrank any score. */
