@@ -317,6 +317,9 @@ export class RaftCore {
     const write = entryWrite(entry);
     this.log.append(entry, write.bytes?.length ?? 0);
     this.write(write);
+    // A voter set applies at once. After a restart, a new voter is heard only if the definition that
+    // names it is known to be committed, so the commit index must be stored with the set.
+    if (entry.kind === "voters") this.touchHard();
   }
 
   /** Marks the write as done; returns whether this node's own vote in the current term is durable. */

@@ -57,6 +57,21 @@ describe("nothing is promised before it is durable", () => {
     expect(bench.takeSent("append-reply").length).toBe(1);
   });
 
+  test("a voter set is stored together with the commit index", () => {
+    const bench = new Bench(optionsOf("b"));
+    const append = { kind: "append", term: 1, counted: true, sentAt: 0 };
+    const command = { index: 1, term: 1, kind: "command", command: "add d" };
+    bench.receive("a", { ...append, prevIndex: 0, prevTerm: 0, entries: [command], commit: 0 });
+    bench.sync();
+    const voters = ["a", "b", "c", "d"].map((name) => ({ name, weight: 2, disk: "" }));
+    const entries = [{ index: 2, term: 1, kind: "voters", voters, founding: "" }];
+    bench.receive("a", { ...append, prevIndex: 1, prevTerm: 1, entries, commit: 1 });
+    bench.sync();
+    expect(loadRaftState(bench.disk)).toMatchObject({
+      state: { hard: { commit: 1 }, entries: [command, ...entries] },
+    });
+  });
+
   test("a candidate counts its own vote only when stored: alone it leads after one write", () => {
     const rules = { nodes: [{ name: "a", votes: 1 }], quorum: PLAIN_QUORUM };
     const bench = new Bench(optionsOf("a", { rules }));

@@ -225,6 +225,7 @@ describe("by seed", () => {
     ["a resource whose probe failed is not started without quorum", "watchdogs", 540067, true],
     ["a node that was excluded as DC is admitted again", "members", 26, false],
     ["a node that lost power after adding nodes does not fence forever", "members", 44, false],
+    ["a node that lost power after adding a voter hears that voter", "members", 169729664, false],
     ["a late fencing record does not apply to a newer incarnation", "fencing", 910075, true],
     ["a tie-breaker is asked again once no node hears the other side", "options", 950090, true],
     ["half of a voter set that no other node knows elects no DC", "members", 950030, true],
