@@ -247,6 +247,7 @@ export function* scheduling(
     summary,
     notices: ws.notices,
     ...(ws.options.stopAllResources && { stopsAll: true }),
+    ...(!ws.options.startupFencing && { trustsUnseen: true }),
     ...(failedNodes.length > 0 && { failedNodes }),
     ...(ws.recheckAt === undefined ? {} : { recheckAt: ws.recheckAt }),
   };

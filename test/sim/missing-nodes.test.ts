@@ -3,7 +3,14 @@ import { mayPeerBeActive, reasonToWait } from "../../src/drbd/awaited-peers.ts";
 import type { StatusReport } from "../../src/model/reports/status-report.ts";
 import type { SimulatedCluster } from "./simulated-cluster.ts";
 import type { SimulatedHost } from "./simulated-host.ts";
-import { dcOf, profileOf, smallCluster, smallDefinition, statusOf } from "./small-cluster.ts";
+import {
+  asked,
+  dcOf,
+  profileOf,
+  smallCluster,
+  smallDefinition,
+  statusOf,
+} from "./small-cluster.ts";
 
 /** Three nodes and a witness, which is the DC in the end. */
 function define(names: readonly string[]): string {
@@ -120,6 +127,10 @@ test("status explains a node that never started, and an excluded node explains i
   ]);
 });
 
+function withWitness(text: string): string {
+  return text.replace("node3: 10.77.0.3", "node3: { addresses: [10.77.0.3], role: witness }");
+}
+
 /** A cluster of three nodes, of which node3 has not started and has not been fenced yet. */
 function withoutNode3(text: (names: readonly string[]) => string): SimulatedCluster {
   const { cluster } = smallCluster(5, profileOf("calm", 3), text);
@@ -146,15 +157,28 @@ test.each<[string, (names: readonly string[]) => string]>([
     "without startup-fencing",
     (names) => smallDefinition(names, { properties: "startup-fencing: false" }),
   ],
-  [
-    "if it is a witness",
-    (names) =>
-      smallDefinition(names).replace(
-        "node3: 10.77.0.3",
-        "node3: { addresses: [10.77.0.3], role: witness }",
-      ),
-  ],
+  ["if it is a witness", (names) => withWitness(smallDefinition(names))],
 ])("a node that the DC has never seen is only offline %s", (_case, text) => {
   const { nodes } = statusOf(withoutNode3(text));
   expect(nodes[2]).toMatchObject({ state: "offline", why: { code: "UNSEEN" } });
+});
+
+test.each([
+  ["gt", "offline", "UNSEEN"],
+  ["lt", "unclean", "FENCED"],
+])("status agrees with the planner on startup-fencing under a rule: %s", (operator, state, end) => {
+  const set = `{ rule: "date ${operator} 1971-01-01", values: { startup-fencing: false } }`;
+  const cluster = withoutNode3((names) => `${smallDefinition(names)}properties: [${set}]\n`);
+  expect(statusOf(cluster).nodes[2]?.state).toBe(state);
+  cluster.runUntil(() => statusOf(cluster).nodes[2]?.why?.code !== "UNSEEN", 60_000);
+  expect(statusOf(cluster).nodes[2]?.why?.code).toBe(end);
+});
+
+test("an unseen node that becomes a witness stays unclean until it is fenced", () => {
+  const cluster = withoutNode3((names) => smallDefinition(names));
+  const text = withWitness(dcOf(cluster).definitionText!);
+  expect(asked(cluster, { method: "config-apply", text, author: "t" })?.ok).toBe(true);
+  expect(statusOf(cluster).nodes[2]).toMatchObject({ role: "witness", state: "unclean" });
+  cluster.runUntil(() => statusOf(cluster).nodes[2]?.state !== "unclean", 60_000);
+  expect(statusOf(cluster).nodes[2]?.why?.code).toBe("FENCED");
 });

@@ -1,4 +1,5 @@
 import { leftActive, openFencing } from "../../cib/away-nodes.ts";
+import { isIdleWitness } from "../../cib/draining-witnesses.ts";
 import { applyOverrides } from "../../cib/override-policy.ts";
 import { oneLine } from "../../core/listed-text.ts";
 import { isTrue } from "../../core/written-boolean.ts";
@@ -20,7 +21,7 @@ import type {
 } from "../../model/reports/status-report.ts";
 import { distrustWords, nodeWords } from "../../model/text/status-words.ts";
 import { awaitedTickets } from "../../policy/resource-ties.ts";
-import { isFencedIfUnseen, stopsAllResources } from "../settings/cluster-properties.ts";
+import { hasStartupFencing, stopsAllResources } from "../settings/cluster-properties.ts";
 import { ticketsKnown } from "../state/collected-status.ts";
 import { failuresOf } from "../state/failure-reports.ts";
 import { agentWarnings, withReplication } from "./agent-reports.ts";
@@ -199,10 +200,19 @@ function absentState(source: ReportSource, name: string): { state: NodeState; wh
     }
     case undefined: {
       if (dc === null) return { state: "offline", why: { code: "UNHEARD", contact } };
-      const state = isFencedIfUnseen(definition, name) ? "unclean" : "offline";
+      const state = isFencedIfUnseen(source, name) ? "unclean" : "offline";
       return { state, why: { code: "UNSEEN", contact } };
     }
   }
+}
+
+/** A witness runs nothing and is not fenced, unless it is still draining. */
+function isFencedIfUnseen({ cib, definition, plan }: ReportSource, name: string): boolean {
+  return (
+    definition.choices.fencingEnabled &&
+    hasStartupFencing(definition.policy, plan) &&
+    !isIdleWitness(cib, definition, name)
+  );
 }
 
 /** Set by the definition's attributes of the node, or by an agent. */

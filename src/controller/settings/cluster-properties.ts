@@ -1,28 +1,27 @@
 import { isTrue, parseBoolean } from "../../core/written-boolean.ts";
-import type { Definition } from "../../model/definition/definition.ts";
 import type { PolicyDefinition } from "../../model/definition/policy-definition.ts";
 import { writtenProperty } from "../../model/definition/property-values.ts";
 import type { Plan } from "../../model/reports/plan.ts";
 import type { PropertyName } from "../../model/settings/property-table.ts";
 
-/** If the option depends on a rule, only the plan knows its value. */
+/** If an option depends on a rule, only the plan knows its value. */
+function hasRule({ properties }: PolicyDefinition, name: PropertyName): boolean {
+  return properties.some(({ rule, values }) => rule !== undefined && values.has(name));
+}
+
 export function stopsAllResources(policy: PolicyDefinition, plan: Plan | undefined): boolean {
   const name = "stop-all-resources";
-  const hasRule = policy.properties.some(
-    ({ rule, values }) => rule !== undefined && values.has(name),
-  );
-  return hasRule && plan !== undefined
+  return hasRule(policy, name) && plan !== undefined
     ? plan.stopsAll === true
     : isTrue(writtenProperty(policy, name));
 }
 
-/** Whether `startup-fencing` applies to a node. If that option depends on a rule, it counts as enabled. */
-export function isFencedIfUnseen({ choices, nodes, policy }: Definition, node: string): boolean {
-  return (
-    choices.fencingEnabled &&
-    parseBoolean(writtenProperty(policy, "startup-fencing")) !== false &&
-    nodes.some(({ name, role }) => name === node && role === "full")
-  );
+/** The value of `startup-fencing`. If it depends on a rule, it counts as enabled until there is a plan. */
+export function hasStartupFencing(policy: PolicyDefinition, plan: Plan | undefined): boolean {
+  const name = "startup-fencing";
+  return hasRule(policy, name)
+    ? plan?.trustsUnseen !== true
+    : parseBoolean(writtenProperty(policy, name)) !== false;
 }
 
 /** Overrides a cluster option. It is removed from all other sets, since one may outrank any score. */

@@ -18,6 +18,8 @@ export interface Plan {
   readonly recheckAt?: number;
   /** stop-all-resources is in force, possibly by a rule. */
   readonly stopsAll?: true;
+  /** startup-fencing is off, possibly by a rule. */
+  readonly trustsUnseen?: true;
   /** The nodes that `on-fail: standby` keeps in standby; absent if there are none. */
   readonly failedNodes?: readonly string[];
 }
