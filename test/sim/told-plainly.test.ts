@@ -50,7 +50,7 @@ test("while fencing fails, nothing counts as done, and the cause precedes the re
   expect(shown("node2")).toContain(
     "node1 cannot be reached, so the state of vip, nginx is unknown",
   );
-  expect(shown("node2")).toMatch(/fencing of node1 \(reboot\) has been running for /);
+  expect(shown("node2")).toMatch(/fencing of node1 \(reboot\) has been pending for /);
 });
 
 test.each(["node1", "node2"])("the copy that stays on %s after a split is kept", (home) => {

@@ -28,7 +28,7 @@ export const FENCING_ENTRIES = {
     impact: "none",
     meaning: "A fencing has not finished.",
     message: ({ target, action, isHeld, ms }) =>
-      `fencing of ${target} (${action}) ${isHeld ? "has been waiting" : "has been running"} for ${spanText(ms)}`,
+      `fencing of ${target} (${action}) ${isHeld ? "has been waiting" : "has been pending"} for ${spanText(ms)}`,
     remedy: () => "paceline fence history",
     example: { target: "node2", action: "reboot", isHeld: false, ms: 2_000 },
   }),
