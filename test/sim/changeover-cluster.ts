@@ -9,6 +9,7 @@ export interface Setup {
   readonly order?: string;
   readonly witness?: string;
   readonly properties?: string;
+  readonly defaults?: string;
 }
 
 /** A resource that writes to `thing`. */
@@ -19,7 +20,7 @@ export function writer(id: string, thing: string, more = ""): string {
 const NAMES = ["node1", "node2", "node3"];
 
 /** All resources prefer node1 and then node2, except those whose names end in 2. The idle node3 is the DC. */
-function textOf({ resources, order = "", witness, properties = "" }: Setup): string {
+function textOf({ resources, order = "", witness, properties = "", defaults }: Setup): string {
   const nodes = NAMES.map((name, index) => {
     const scores = `master-a: ${9 - index}, master-b: ${9 - index}`;
     const role = name === witness ? "witness" : "full";
@@ -30,7 +31,7 @@ nodes:
 ${nodes.join("\n")}
 messaging: { transport: unicast, advert-interval: 500ms }
 properties: { symmetric-cluster: false, ${properties} }
-resources:
+${defaults === undefined ? "" : `defaults: { resource: { ${defaults} } }\n`}resources:
   other: { agent: dummy, operations: { monitor: { interval: 1s } } }
   idle2: { agent: dummy }
   ${resources.join("\n  ")}

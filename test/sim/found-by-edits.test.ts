@@ -286,3 +286,22 @@ test("a resource that is changed before its first probe is not probed while its 
   apply({ resources: [writer("new", "data"), writer("db", "other")] });
   expectInOrder(["ended stop db node1", "monitor new node1"]);
 });
+
+test("`ordered: false` on a clone leaves the members of its group in order", () => {
+  const resources = [
+    ...dummies("fs", "db"),
+    "g: { group: [fs, db] }",
+    "all: { clone: g, meta: { ordered: false } }",
+  ];
+  const { apply, expectInOrder } = changeoverCluster({ resources });
+  apply({ resources, witness: "node1" });
+  expectInOrder(["ended stop db node1", "stop fs node1"]);
+});
+
+test("`ordered: false` in the defaults leaves the members of a group in order", () => {
+  const resources = [...dummies("fs", "db"), "g: { group: [fs, db] }"];
+  const defaults = "ordered: false";
+  const { apply, expectInOrder } = changeoverCluster({ resources, defaults });
+  apply({ resources, defaults, witness: "node1" });
+  expectInOrder(["ended stop db node1", "stop fs node1", "ended start fs node2", "start db node2"]);
+});

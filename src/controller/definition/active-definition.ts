@@ -195,6 +195,7 @@ export class ActiveDefinition {
       resourceDefaults: [...policy.resourceDefaults, LIVE_DEFAULTS],
       keepsMonitoredCopy: true,
       keepsPromotedGroup: true,
+      keepsGroupOrder: true,
       pausesBalancing:
         definition.text !== this.#definition.text || this.#pause.lastsWith(cib.overrides),
       earlier: earlierPolicies(cib, definition.text),

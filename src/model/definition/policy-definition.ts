@@ -28,6 +28,8 @@ export interface PolicyDefinition {
   readonly keepsMonitoredCopy?: boolean;
   /** A cloned group stays promoted while a promoted member is unmanaged. Pacemaker promotes a second instance. */
   readonly keepsPromotedGroup?: boolean;
+  /** Every group is ordered. In Pacemaker, `ordered: false` on a clone or in the defaults also applies to groups. */
+  readonly keepsGroupOrder?: boolean;
   /** Among nodes with equal scores, a running resource stays where it is. */
   readonly pausesBalancing?: boolean;
   /** On a running cluster: the earlier definitions, newest first. Pacemaker plans without them. */

@@ -5,7 +5,6 @@ import type {
   OrderConstraint,
   PolicyDefinition,
 } from "../../model/definition/policy-definition.ts";
-import { optionsOf } from "../../model/definition/resolved-resources.ts";
 import {
   type Direction,
   isMandatory,
@@ -129,20 +128,9 @@ function reached(links: Links, from: string, isPassed = (_: string): boolean => 
   return found;
 }
 
-/** Maps each primitive to those that its stop forces to stop. An unordered group acts like a tag. */
+/** Maps each primitive to those that its stop forces to stop. */
 function mandatoryLinks(policy: PolicyDefinition): Links {
-  const tags = new Map(policy.tags);
-  const resources = policy.resources.flatMap((top): PolicyDefinition["resources"] => {
-    const group = top.kind === "clone" ? top.child : top;
-    const isUnordered = optionsOf(policy, group.id)
-      .possible("ordered")
-      .every((value) => value === false);
-    if (group.kind !== "group" || !isUnordered) return [top];
-    const ids = group.members.map(({ id }) => id);
-    tags.set(top.id, ids).set(group.id, ids);
-    return group.members;
-  });
-  return readOrder({ ...policy, resources, tags }, forcingDirection).after;
+  return readOrder(policy, forcingDirection).after;
 }
 
 function forcingDirection(order: OrderConstraint): Direction {

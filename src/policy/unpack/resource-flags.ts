@@ -30,7 +30,8 @@ export function applyMeta(ws: WorkingSet, resource: Resource): void {
   config.providesUnfencing = meta.get("provides") === "unfencing";
   config.allowUnhealthyNodes = isTrue(meta.get("allow-unhealthy-nodes"));
   config.isColocatedGroup = isTrue(meta.get("collocated") ?? "true");
-  if (resource.variant === "group") config.isOrderedGroup = isTrue(meta.get("ordered") ?? "true");
+  if (resource.variant === "group" && ws.definition.keepsGroupOrder !== true)
+    config.isOrderedGroup = isTrue(meta.get("ordered") ?? "true");
   applyManaged(ws, resource);
   applyUniqueness(resource);
   applyRemote(config);
