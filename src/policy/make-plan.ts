@@ -6,6 +6,7 @@ import type { PolicyDefinition } from "../model/definition/policy-definition.ts"
 import type { Plan } from "../model/reports/plan.ts";
 import { clearFailcount, clearHistory, clearOrphanFailcounts } from "./actions/cleanup.ts";
 import { fenceAction } from "./actions/fence-action.ts";
+import { awaitFencingOfMembers } from "./actions/fenced-members.ts";
 import { scheduleFencingAndShutdowns } from "./actions/fencing.ts";
 import { checkHistories, checkLate, noteRecurring } from "./actions/history-check.ts";
 import { scheduleProbes } from "./actions/probes.ts";
@@ -206,6 +207,7 @@ function* assigned(
   if (inside.length > 0) for (const resource of ws.resources) hideBundleNodes(ws, resource, inside);
   yield* actOnHistory(ws);
   yield* constrain(ws);
+  awaitFencingOfMembers(ws);
   chooseSurplusInstances(ws);
   yield* checkHistories(ws);
   yield* assignAll(ws);

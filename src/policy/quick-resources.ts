@@ -1,7 +1,7 @@
 import type { Millis } from "../core/units.ts";
 import type { Definition } from "../model/definition/definition.ts";
 import { configuredGraceMs, type GraceReason } from "../model/definition/grace-period.ts";
-import { isHostAddress } from "../model/definition/host-address-agents.ts";
+import { isHarmlessTwice } from "../model/definition/harmless-twice.ts";
 import type { ResourceDefinition } from "../model/definition/policy-definition.ts";
 import { resolvedResources } from "../model/definition/resolved-resources.ts";
 import { operationLimits } from "./operation-limits.ts";
@@ -56,13 +56,8 @@ function ownReasons(
     if (choices.fencingEnabled && operationLimits(policy).get(id)?.needsFencing !== false) {
       return { id, why: { code: "REQUIRES_FENCING" } };
     }
-    return { id, why: isHarmless(definition, id) ? undefined : { code: "EXCLUSIVE" } };
+    return { id, why: isHarmlessTwice(policy, id) ? undefined : { code: "EXCLUSIVE" } };
   });
-}
-
-function isHarmless({ policy }: Definition, id: string): boolean {
-  const { options, agent } = resolvedResources(policy).get(id)!;
-  return options.value("harmless-twice") ?? isHostAddress(agent);
 }
 
 /** An anonymous clone with an instance for every node: none moves or changes role when a node is lost. */

@@ -196,6 +196,7 @@ export class ActiveDefinition {
       keepsMonitoredCopy: true,
       keepsPromotedGroup: true,
       keepsGroupOrder: true,
+      awaitsFencingOfMembers: true,
       pausesBalancing:
         definition.text !== this.#definition.text || this.#pause.lastsWith(cib.overrides),
       earlier: earlierPolicies(cib, definition.text),
