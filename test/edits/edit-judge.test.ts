@@ -42,6 +42,7 @@ const kept = (...names: string[]) => ({
   shown: names.map((resource) => ({ action: "keep", resource, to: "a" })),
   secondEditAt: 0,
 });
+const FIRST_PLAN = { shown: kept("ip", "db").shown };
 
 test.each<[string, EditRound, string[]]>([
   ["an orderly rename", round(writer("new"), ["a stop db", "b start new"], STOP), []],
@@ -67,6 +68,16 @@ test.each<[string, EditRound, string[]]>([
   ],
   ["a stop in a loop of orders", round(DB, ["a stop db"], { looped: ["db"] }), []],
   ["a stop of the later of two kept copies", round(GROUP, ["a stop db"], kept("ip", "db")), []],
+  [
+    "a stop of the later kept copy after a failure elsewhere",
+    round(`${GROUP}, ${writer("x", "x")}`, ["b fail x", "a stop db"], FIRST_PLAN),
+    [],
+  ],
+  [
+    "a stop of the later kept copy in the first plan",
+    round(GROUP, ["a stop db"], FIRST_PLAN),
+    ["unannounced stop"],
+  ],
   ["a stop of the only kept copy", round(GROUP, ["a stop db"], kept("db")), ["unannounced stop"]],
   ["half a restart", round(DB, ["a stop db"], RESTART), ["missing start"]],
 ])("the judge's verdict on %s", (_, edited, expected) => {

@@ -136,17 +136,21 @@ function undoesLateStart(stop: MachineEvent, { events, shown, secondEditAt }: Ed
   );
 }
 
-/** The manual says that `keep` does not hold for a later member of a multiply active group if a new plan is made. */
+/**
+ * The manual says that `keep` does not hold for a later member of a multiply active group if a new plan is made.
+ * A second edit causes a new plan, and so does any failure.
+ */
 function followsRetainedCopy(
   stop: MachineEvent,
-  { shown, final, secondEditAt }: EditRound,
+  { events, shown, final, secondEditAt }: EditRound,
 ): boolean {
+  const hasFailure = events.some(({ kind, at }) => kind === "fail" && at <= stop.at);
   const isKept = (name: string): boolean =>
     shown.some(
       ({ action, resource, to }) => action === "keep" && resource === name && to === stop.node,
     );
   return (
-    secondEditAt !== undefined &&
+    (secondEditAt !== undefined || hasFailure) &&
     isKept(stop.resource) &&
     final.membersBefore(stop.resource).some(isKept)
   );
