@@ -191,6 +191,10 @@ test("a removed resource waits for an unmanaged dependent", () => {
   cluster.runFor(2_000);
   expect(events.filter((each) => each.startsWith("stop"))).toEqual([]);
   expect(row("fs")?.blocked?.why).toEqual({ code: "AWAITS_STOP", resource: "db", node: "node1" });
+  events.length = 0;
+  cluster.runFor(5_000);
+  expect(events.filter((each) => each.includes(" fs "))).toEqual([]);
+  expect(statusOf(cluster).transition.state).toBe("idle");
 });
 
 test("a node that left with a removed resource holds back its successor until it returns", () => {

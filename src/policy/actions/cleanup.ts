@@ -18,6 +18,9 @@ export function scheduleCleanup(
   const flags = optional ? ORDER.firstImpliesNext : ORDER.ordered;
   addOrdering(ws, resource.task("stop"), resource.task("delete"), flags);
   addOrdering(ws, resource.task("delete"), resource.task("start"), flags);
+  // Without the stop, the node would find the resource again, and every plan would repeat the deletion.
+  if (resource.found.runningOn.includes(node))
+    addOrdering(ws, resource.task("stop"), action, ORDER.unrunnableFirstBlocks);
   return action;
 }
 
