@@ -305,3 +305,25 @@ test("`ordered: false` in the defaults leaves the members of a group in order", 
   apply({ resources, defaults, witness: "node1" });
   expectInOrder(["ended stop db node1", "stop fs node1", "ended start fs node2", "start db node2"]);
 });
+
+test("a running resource that becomes promotable can set its score before any promotion", () => {
+  const db = writer("db", "data");
+  const { cluster, apply, events } = changeoverCluster({ resources: [db] });
+  for (const host of cluster.hosts) {
+    const { world, name } = host;
+    const { onRun, onOutcome } = world;
+    world.onRun = (command) => {
+      onRun(command);
+      if (name === "node1") world.latencyMin = 2_000;
+    };
+    world.onOutcome = (command, outcome) => {
+      onOutcome(command, outcome);
+      if (command.resource !== "db" || outcome.rc !== 0) return;
+      const score = { name: "master-db", value: name === "node1" ? "10" : "5" };
+      host.request({ method: "attribute", action: "set", scope: "transient", ...score }, () => {});
+    };
+  }
+  apply({ resources: [db, "set: { clone: db, meta: { promotable: true } }"] });
+  cluster.runFor(10_000);
+  expect(events.filter((each) => each.startsWith("promote"))).toEqual(["promote db node1"]);
+});

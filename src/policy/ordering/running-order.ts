@@ -1,5 +1,6 @@
 import type { RunningOperation } from "../../model/agents/running-operation.ts";
 import { resourceIdOf } from "../../model/definition/instance-id.ts";
+import { resolvedResources } from "../../model/definition/resolved-resources.ts";
 import type { PlanAction } from "../../model/reports/plan.ts";
 import { topOf } from "../state/resource-state.ts";
 import type { WorkingSet } from "../state/working-set.ts";
@@ -23,12 +24,16 @@ export function afterRunning(
   actions: readonly PlanAction[],
   running: readonly RunningOperation[],
 ): readonly PlanAction[] {
-  const awaited = running.filter((each) => each.operation !== "monitor" || isRemoved(ws, each));
+  const awaited = running.filter(
+    (each) => each.operation !== "monitor" || workAfterMonitor(ws, each).length > 0,
+  );
   if (awaited.length === 0 || actions.length === 0) return actions;
   const order = new TaskOrder(ws.orderings);
   const keysByWork = new Map<string, string[]>();
   for (const operation of awaited) {
-    for (const work of new Set(workAfter(order, operation))) {
+    const isMonitor = operation.operation === "monitor";
+    const after = isMonitor ? workAfterMonitor(ws, operation) : workAfter(order, operation);
+    for (const work of new Set(after)) {
       if (!keysByWork.has(work)) keysByWork.set(work, []);
       keysByWork.get(work)!.push(operation.key);
     }
@@ -39,8 +44,24 @@ export function afterRunning(
   });
 }
 
-function isRemoved(ws: WorkingSet, { resource }: RunningOperation): boolean {
-  return (ws.byBaseId.get(resourceIdOf(resource)) ?? []).every((each) => topOf(each).found.orphan);
+function workAfterMonitor(ws: WorkingSet, { resource, node }: RunningOperation): string[] {
+  const id = resourceIdOf(resource);
+  const tops = (ws.byBaseId.get(id) ?? []).map(topOf);
+  // The probe of a removed resource could find its successor, which would then be stopped under the old name.
+  if (tops.every(({ found }) => found.orphan)) return [`* start ${node}`];
+  // The copy that ran before an edit made it promotable has the data, but gets its score only from this monitor.
+  const isUnscored =
+    tops.some(({ cloneConfig }) => cloneConfig.isPromotable) &&
+    ws.nodeByName.get(node)?.attributes.has(`master-${resource}`) === false;
+  return isUnscored && wasPlain(ws, id) ? [`${id} promote *`] : [];
+}
+
+/** Whether the resource existed before the last edit, and was not promotable. */
+function wasPlain({ definition }: WorkingSet, id: string): boolean {
+  const [previous] = definition.earlier?.() ?? [];
+  return (
+    previous !== undefined && resolvedResources(previous.policy).get(id)?.isPromotable === false
+  );
 }
 
 /** Work is named `RESOURCE TASK NODE`, where `*` matches any resource, task or node. */
@@ -58,8 +79,6 @@ function workOf(action: PlanAction): string[] {
 
 function workAfter(order: TaskOrder, running: RunningOperation): string[] {
   const { resource, operation, notify, node, isInherited } = running;
-  // The probe of a removed resource could find its successor, which would then be stopped under the old name.
-  if (operation === "monitor") return [`* start ${node}`];
   const id = resourceIdOf(resource);
   const work = tasksOf(running)
     .flatMap((task) => order.after(id, task))
