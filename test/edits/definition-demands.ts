@@ -51,6 +51,11 @@ export class Demands {
     return this.text.includes("on-fail: fence");
   }
 
+  /** The failure of one resource then moves all others off its node. */
+  get entersStandbyOnFailure(): boolean {
+    return this.text.includes("on-fail: standby");
+  }
+
   /**
    * A resource that can never start may also fail every stop. `on-fail: fence` then has its nodes fenced in turn, and
    * `on-fail: restart` repeats the stop for ever, so nothing settles.
@@ -74,6 +79,11 @@ export class Demands {
 
   isWitness(node: string): boolean {
     return this.#draft.nodes[node]?.["role"] === "witness";
+  }
+
+  /** The test cluster has only the first link. */
+  addressOf(node: string): unknown {
+    return [this.#draft.nodes[node]?.["addresses"]].flat()[0];
   }
 
   volumeOf(resource: string): string | undefined {

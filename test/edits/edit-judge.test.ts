@@ -37,6 +37,7 @@ const STOP = { shown: [{ action: "stop", resource: "db", node: "a" }] };
 const RESTART = { shown: [{ action: "restart", resource: "db", from: "a", to: "a" }] };
 const CLONED = `${DB}, dbs: { clone: db, meta: { promotable: true } }`;
 const BOTH = `${DB}, ${writer("ip", "other")}`;
+const STANDBY = `${DB}, ip: { agent: ocf:paceline:writer, operations: { start: { on-fail: standby } } }`;
 const GROUP = `${BOTH}, g: { group: [ip, db] }`;
 const kept = (...names: string[]) => ({
   shown: names.map((resource) => ({ action: "keep", resource, to: "a" })),
@@ -64,6 +65,12 @@ test.each<[string, EditRound, string[]]>([
   [
     "a stop beside an unrelated failure",
     round(BOTH, ["a fail ip", "a stop db"]),
+    ["unannounced stop"],
+  ],
+  ["a stop after a failure with on-fail: standby", round(STANDBY, ["a fail ip", "a stop db"]), []],
+  [
+    "a stop without a failure, with on-fail: standby",
+    round(STANDBY, ["a stop db"]),
     ["unannounced stop"],
   ],
   ["a stop in a loop of orders", round(DB, ["a stop db"], { looped: ["db"] }), []],

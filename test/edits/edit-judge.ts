@@ -78,7 +78,8 @@ export class EditJudge {
   /**
    * A plan assumes that its actions succeed and that blocks last. So it does not bind resources that are tied to a failed
    * one, or to a blocked one, which makes up for earlier edits when a probe ends its block. Nor does it bind a loop
-   * of orders, whose warning says that its resources may restart each other.
+   * of orders, whose warning says that its resources may restart each other. With `on-fail: standby`, all resources are
+   * tied to a failed one.
    */
   #departuresFromPlan(round: EditRound): string[] {
     const { definitions, final, shown, events, looped = [] } = round;
@@ -86,6 +87,7 @@ export class EditJudge {
     const failed = events
       .filter(({ kind }) => kind === "fail" || kind === "busy")
       .map(({ resource }) => resource);
+    if (failed.length > 0 && definitions.some((each) => each.entersStandbyOnFailure)) return [];
     const excused = new Set(
       definitions.flatMap((each) => [
         ...each.tiedTo([...failed, ...this.#blocked, ...looped, ...each.withoutAgent]),

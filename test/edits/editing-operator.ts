@@ -66,10 +66,14 @@ export class EditingOperator {
     const edits = [this.#draw(this.#current.text)];
     if (this.#random.below(8) === 0) edits.push(this.#draw(edits[0]!.text));
     const demands = edits.map(({ text }) => new Demands(text));
-    const hasFault =
-      wantsFault && [this.#current, ...demands].every((each) => each.toleratesFaults);
     const { names } = this.#site;
     const victim = this.#pick([...names, this.#report!.dc!]);
+    // An absent node cannot learn its new address: the manual has the operator copy the definition to it.
+    const isMoved = demands.some(
+      (each) => each.addressOf(victim) !== this.#current.addressOf(victim),
+    );
+    const hasFault =
+      wantsFault && !isMoved && [this.#current, ...demands].every((each) => each.toleratesFaults);
     const node = this.#pick(names.filter((name) => name !== victim));
     const isFaultFirst = this.#random.below(2) === 0;
     if (hasFault) this.#definitions.push(this.#current);
