@@ -40,10 +40,12 @@ const BOTH = `${DB}, ${writer("ip", "other")}`;
 const STANDBY = `${DB}, ip: { agent: ocf:paceline:writer, operations: { start: { on-fail: standby } } }`;
 const GROUP = `${BOTH}, g: { group: [ip, db] }`;
 const kept = (...names: string[]) => ({
-  shown: names.map((resource) => ({ action: "keep", resource, to: "a" })),
-  secondEditAt: 0,
+  shown: names.flatMap((resource) => [
+    { action: "keep", resource, to: "a" },
+    { action: "stop", resource, node: "b" },
+  ]),
 });
-const FIRST_PLAN = { shown: kept("ip", "db").shown };
+const EXTRA_FIRST = ["b stop db", "a stop db"];
 
 test.each<[string, EditRound, string[]]>([
   ["an orderly rename", round(writer("new"), ["a stop db", "b start new"], STOP), []],
@@ -74,18 +76,13 @@ test.each<[string, EditRound, string[]]>([
     ["unannounced stop"],
   ],
   ["a stop in a loop of orders", round(DB, ["a stop db"], { looped: ["db"] }), []],
-  ["a stop of the later of two kept copies", round(GROUP, ["a stop db"], kept("ip", "db")), []],
+  ["a stop of the later of two kept copies", round(GROUP, EXTRA_FIRST, kept("ip", "db")), []],
   [
-    "a stop of the later kept copy after a failure elsewhere",
-    round(`${GROUP}, ${writer("x", "x")}`, ["b fail x", "a stop db"], FIRST_PLAN),
-    [],
-  ],
-  [
-    "a stop of the later kept copy in the first plan",
-    round(GROUP, ["a stop db"], FIRST_PLAN),
+    "a stop of a kept copy before that of its extra instance",
+    round(GROUP, EXTRA_FIRST.toReversed(), kept("ip", "db")),
     ["unannounced stop"],
   ],
-  ["a stop of the only kept copy", round(GROUP, ["a stop db"], kept("db")), ["unannounced stop"]],
+  ["a stop of the only kept copy", round(GROUP, EXTRA_FIRST, kept("db")), ["unannounced stop"]],
   ["half a restart", round(DB, ["a stop db"], RESTART), ["missing start"]],
 ])("the judge's verdict on %s", (_, edited, expected) => {
   const judge = new EditJudge();

@@ -139,23 +139,21 @@ function undoesLateStart(stop: MachineEvent, { events, shown, secondEditAt }: Ed
 }
 
 /**
- * The manual says that `keep` does not hold for a later member of a multiply active group if a new plan is made.
- * A second edit causes a new plan, and so does any failure.
+ * The manual says that a new plan restarts a later member of a multiply active group once its own extra instances are
+ * gone. Any failure, edit or attribute may cause that plan.
  */
-function followsRetainedCopy(
-  stop: MachineEvent,
-  { events, shown, final, secondEditAt }: EditRound,
-): boolean {
-  const hasFailure = events.some(({ kind, at }) => kind === "fail" && at <= stop.at);
+function followsRetainedCopy(stop: MachineEvent, { events, shown, final }: EditRound): boolean {
   const isKept = (name: string): boolean =>
     shown.some(
       ({ action, resource, to }) => action === "keep" && resource === name && to === stop.node,
     );
-  return (
-    (secondEditAt !== undefined || hasFailure) &&
-    isKept(stop.resource) &&
-    final.membersBefore(stop.resource).some(isKept)
-  );
+  const hasLostExtra = events
+    .slice(0, events.indexOf(stop))
+    .some(
+      ({ kind, resource, node }) =>
+        kind === "stop" && resource === stop.resource && node !== stop.node,
+    );
+  return hasLostExtra && isKept(stop.resource) && final.membersBefore(stop.resource).some(isKept);
 }
 
 /** A mount that leaves is busy only if the old order was ignored. */
