@@ -175,6 +175,17 @@ describe.skipIf(lacks(NAMESPACES, IPMI, GIT_HISTORY))("with fencing", { timeout:
       await until("there is a DC", async () => (await site.nodes[0]!.report())?.dc ?? undefined),
     );
 
+  /** A DC that returns before the others have elected a successor may be elected again. */
+  async function passDcRole(site: IpmiLab, dc: LabNode, others: readonly LabNode[]): Promise<void> {
+    await dc.endForRestart();
+    await until("another node is the DC", async () => {
+      const name = (await others[0]!.report())?.dc;
+      return others.some((node) => node.name === name);
+    });
+    dc.start(RELEASE_0_4.daemon);
+    await formed(site.nodes);
+  }
+
   async function moveTo(site: IpmiLab, node: LabNode): Promise<void> {
     for (const other of site.nodes.filter((each) => each !== node)) {
       const banned = await node.paceline("resource", "ban", "vip", other.name, "--wait");
@@ -191,8 +202,7 @@ describe.skipIf(lacks(NAMESPACES, IPMI, GIT_HISTORY))("with fencing", { timeout:
       const last = await dcOf(site);
       const upgraded = site.nodes.filter((node) => node !== last);
       for (const node of upgraded) await restartWith(site, node);
-      // A restart of the DC hands its role to another node.
-      if (dcRelease !== "0.4") await restartWith(site, last, RELEASE_0_4.daemon);
+      if (dcRelease !== "0.4") await passDcRole(site, last, upgraded);
       const victim = dcRelease === "0.4" ? upgraded[0]! : last;
       const others = site.nodes.filter((node) => node !== victim);
       await moveTo(site, victim);
