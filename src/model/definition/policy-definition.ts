@@ -30,7 +30,7 @@ export interface PolicyDefinition {
   readonly keepsPromotedGroup?: boolean;
   /** Every group is ordered. In Pacemaker, `ordered: false` on a clone or in the defaults also applies to groups. */
   readonly keepsGroupOrder?: boolean;
-  /** What runs on a member waits for its fencing. Pacemaker starts a second copy if `requires` allows it. */
+  /** A member's resources move only after its fencing. Pacemaker starts a second copy if `requires` allows it. */
   readonly awaitsFencingOfMembers?: boolean;
   /** Among nodes with equal scores, a running resource stays where it is. */
   readonly pausesBalancing?: boolean;

@@ -6,7 +6,8 @@ import type { WorkingSet } from "../state/working-set.ts";
 
 /**
  * `requires: quorum` waives the fencing of a lost node. A member that must be fenced is known to run its resources
- * until then, so they wait for its fencing, unless a second copy is harmless.
+ * until then, so they wait for its fencing, unless a second copy is harmless. Without quorum this does not apply,
+ * because a resource that needs fencing also needs quorum, which `requires: nothing` waives.
  */
 export function awaitFencingOfMembers(ws: WorkingSet): void {
   if (ws.definition.awaitsFencingOfMembers !== true) return;
