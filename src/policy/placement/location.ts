@@ -1,5 +1,6 @@
 import { compilePattern } from "../../core/posix-pattern.ts";
-import { isActiveCode } from "../../model/agents/exit-code.ts";
+import { isActiveCode, OCF } from "../../model/agents/exit-code.ts";
+import type { OperationRecord } from "../../model/cluster/cluster-status.ts";
 import type { LocationConstraint } from "../../model/definition/policy-definition.ts";
 import type { Rule } from "../../model/definition/rule.ts";
 import { writeRule } from "../../model/definition/rule-text.ts";
@@ -326,11 +327,15 @@ function applyStickiness(ws: WorkingSet, resource: Resource): void {
 function monitoredCopy(ws: WorkingSet, { found }: Resource): Node | undefined {
   if (ws.definition.keepsMonitoredCopy !== true) return undefined;
   const monitored = found.runningOn.filter(({ index }) =>
-    found.histories[index]?.entries.some(
-      ({ record }) => record.intervalMs > 0 && isActiveCode(record.rc),
-    ),
+    found.histories[index]?.entries.some(({ record }) => showsOwnCopy(record)),
   );
   return monitored.length === 1 ? monitored[0] : undefined;
+}
+
+/** A start counts too, so that the result of the first monitor does not change which copy is kept. */
+function showsOwnCopy({ operation, intervalMs, rc }: OperationRecord): boolean {
+  if (operation === "start") return rc === OCF.success || rc === OCF.pending;
+  return intervalMs > 0 && isActiveCode(rc);
 }
 
 /** Whether the resource has reached its `migration-threshold` on the node. */
