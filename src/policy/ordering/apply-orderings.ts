@@ -49,8 +49,20 @@ function firstActions(
   const found = actionsInSlot(resource.actions, first.slot);
   if (found.length > 0 || resource === next) return found;
   if (task === "stop" && roleOf(resource, true) === ROLE.stopped) return found;
-  if (task === "demote" && roleOf(resource, true) === ROLE.unpromoted) return found;
+  if (task === "demote" && needsNoDemote(resource)) return found;
   return [resourceAction(ws, first, undefined, true)];
+}
+
+/**
+ * In a partly promoted group, Pacemaker gives the other members an unrunnable demote. The end of the group's demotion
+ * then drops out of the graph, and another instance is promoted without waiting for it.
+ */
+function needsNoDemote(resource: Resource): boolean {
+  const { parent } = resource;
+  const role = roleOf(resource, true);
+  if (role === ROLE.unpromoted) return true;
+  if (role === ROLE.promoted || parent?.variant !== "group") return false;
+  return roleOf(parent, true) === ROLE.promoted;
 }
 
 function link(first: Action, next: Action, flags: number): void {
