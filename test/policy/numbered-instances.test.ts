@@ -1,30 +1,40 @@
 import { expect, test } from "vitest";
-import { readCib } from "../../src/interop/cib/cib-reader.ts";
 import { plan } from "../../src/policy/make-plan.ts";
-import { digestOf } from "../../src/policy/unpack/digests.ts";
-import { cibText, member } from "../interop/cib-parts.ts";
-import { history, NOW, options } from "./unpack/unpacked.ts";
+import { NOW_SECONDS, SmallCluster } from "./planned-cluster.ts";
 
-const UNCHANGED = `digest=${digestOf(new Map())}`;
-
-/** The planned actions if a node has recorded two numbered instances of an anonymous clone. */
-function planned(probeOfTheFirst: string) {
-  const { definition, status } = readCib(
-    cibText({
-      options: options({ "fencing-enabled": "false" }),
-      nodes: `<node id="1" uname="node1"/>`,
-      resources: `<clone id="webs">
-        <primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/></clone>`,
-      status: member(
-        1,
-        history([`monitor ${probeOfTheFirst}`], "web:0") + history([`start ${UNCHANGED}`], "web:1"),
-      ),
-    }),
-  );
-  return plan(definition!, status!, NOW).summary.map((row) => row.action);
+function planOf(...lines: string[]) {
+  const cluster = new SmallCluster();
+  for (const line of ["primitive web", "primitive db", ...lines]) cluster.line(line);
+  const { actions, notices } = plan(cluster.definition(), cluster.status(), NOW_SECONDS * 1000);
+  const changes = actions
+    .filter(({ kind, operation }) => kind === "resource" && ["start", "stop"].includes(operation))
+    .map(({ operation, resource, node }) => `${operation} ${resource} ${node}`);
+  return { changes, notices: notices.map(({ code }) => code) };
 }
 
-test("compares the digests of all numbered records of one instance", () => {
-  expect(planned(UNCHANGED)).toEqual([]);
-  expect(planned("digest=changed")).toEqual(["restart"]);
+const RUNNING = ["is web started a", "is db started a", "location db a INFINITY"];
+const APART = "colocation webs with db -INFINITY instance=0";
+
+test.each(["nodes a", "nodes a b"])(
+  "a colocation of one interchangeable instance is ignored and reported (%s)",
+  (nodes) => {
+    const { changes, notices } = planOf(nodes, "clone webs web", ...RUNNING, APART);
+    expect(changes.filter((each) => each.endsWith(" a"))).toEqual([]);
+    expect(notices).toEqual(["constraint-ignored"]);
+  },
+);
+
+test("a colocation of the only instance applies", () => {
+  const { changes } = planOf("nodes a b", "clone webs web clone-max=1", ...RUNNING, APART);
+  expect(changes).toEqual(["stop web:0 a", "start web:0 b"]);
+});
+
+test.each([
+  ["false", []],
+  ["true", ["start web:1 b"]],
+])("with globally-unique=%s, an order that blocks instance 0 leaves %j", (isUnique, expected) => {
+  const clone = `clone webs web globally-unique=${isUnique}`;
+  const blocked = ["location db a -INFINITY", "location db b -INFINITY"];
+  const { changes } = planOf("nodes a b", clone, ...blocked, "order db then webs thenInstance=0");
+  expect(changes).toEqual(expected);
 });

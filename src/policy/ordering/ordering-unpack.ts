@@ -6,6 +6,7 @@ import { clusterPseudoAction } from "../state/action-index.ts";
 import {
   constraintEnd,
   expandSet,
+  isRenumbered,
   namedMembers,
   setOf,
   setResources,
@@ -107,8 +108,9 @@ function orderAfterSome(
 function unpackSimple(ws: WorkingSet, constraint: OrderConstraint): void {
   const first = constraintEnd(ws, constraint.id, constraint.first, constraint.firstInstance);
   if (!first) return;
-  const next = constraintEnd(ws, constraint.id, constraint.then, constraint.thenInstance);
-  if (!next) return;
+  const named = constraintEnd(ws, constraint.id, constraint.then, constraint.thenInstance);
+  if (!named) return;
+  const next = isRenumbered(named) ? named.parent! : named;
   const firstTask = constraint.firstAction ?? "start";
   const nextTask = constraint.thenAction ?? firstTask;
   const kind = kindOf(ws, constraint.id, constraint.orderKind, constraint.score);

@@ -9,6 +9,7 @@ import {
   constraintEnd,
   expandSet,
   ignored,
+  isRenumbered,
   namedMembers,
   setOf,
   setResources,
@@ -185,6 +186,11 @@ export function unpackColocation(ws: WorkingSet, constraint: ColocationConstrain
   const dependent = constraintEnd(ws, constraint.id, constraint.resource, constraint.instance);
   const primary = constraintEnd(ws, constraint.id, constraint.with, constraint.withInstance);
   if (!dependent || !primary) return;
+  if (constraint.instance !== undefined && isRenumbered(dependent)) {
+    const why = `the instances of ${constraint.resource} have no fixed numbers, because it is not globally-unique`;
+    ignored(ws, constraint.id, why);
+    return;
+  }
   newColocation(ws, {
     id: constraint.id,
     dependent,

@@ -54,6 +54,16 @@ export function constraintEnd(
   return found;
 }
 
+/**
+ * Whether a resource is one of several interchangeable instances. Each plan numbers those anew, so a constraint that
+ * moves or stops one by its number applies to another in the next plan, without end.
+ */
+export function isRenumbered({ parent }: Resource): boolean {
+  if (parent?.variant !== "clone" || parent.cloneConfig.isUnique) return false;
+  // The default number of instances changes with the nodes.
+  return parent.cloneConfig.max > 1 || !parent.config.meta.has("clone-max");
+}
+
 /** The resources of a set, up to the first that does not exist. */
 export function setResources(ws: WorkingSet, constraint: string, set: ResourceSet): Resource[] {
   const found: Resource[] = [];

@@ -59,7 +59,10 @@ export const CONSTRAINTS: EntrySection = {
         score: ["INFINITY", "Positive for the same node, negative for different nodes."],
         role: [prose("any"), "The role of `resource`."],
         "with-role": [prose("any"), "The role of `with`."],
-        instance: [prose("all"), "The number of one instance of `resource`."],
+        instance: [
+          prose("all"),
+          "The number of one instance of `resource`. The constraint is ignored, with an error in the log, unless that clone is `globally-unique` or has `clone-max: 1`.",
+        ],
         "with-instance": [prose("all"), "The number of one instance of `with`."],
         "node-attribute": [
           prose("the node's name"),
@@ -95,7 +98,10 @@ export const CONSTRAINTS: EntrySection = {
           "The same for `then`.",
         ],
         "first-instance": [prose("all"), "The number of one instance of `first`."],
-        "then-instance": [prose("all"), "The number of one instance of `then`."],
+        "then-instance": [
+          prose("all"),
+          "The number of one instance of `then`. If that clone is not `globally-unique`, the order applies to all instances.",
+        ],
         "require-all": ["true", "If false, one running instance of a clone in `first` is enough."],
         id: [prose("generated"), "A name for the constraint."],
       },
