@@ -1,3 +1,4 @@
+import { isSameAgent } from "../../model/agents/agent-name.ts";
 import { EXECUTION, OCF } from "../../model/agents/exit-code.ts";
 import { isLastFailure } from "../../model/agents/last-failure.ts";
 import type {
@@ -15,7 +16,7 @@ import { ROLE } from "../state/roles.ts";
 import type { Work } from "../state/work.ts";
 import { addRunning } from "./active.ts";
 import { requestFencing } from "./fence-request.ts";
-import { compareRecords } from "./history-index.ts";
+import { compareRecords, isMaskedProbe } from "./history-index.ts";
 import type { HistoryState, HistoryTools } from "./history-state.ts";
 import { applyOnFail } from "./on-fail.ts";
 import { interpretResult } from "./operation-result.ts";
@@ -52,12 +53,24 @@ function unpackResourceHistory(
     if (resource === undefined) return undefined;
   }
   if (ws.options.shutdownLock) unpackLock(tools, resource, node, history);
+  if (lackedFormerAgent(resource.config, history)) return resource;
   if (isQuietProbe(history) && isSimple(tools, resource, node)) {
     interpretQuiet(tools, resource, node, history);
   } else {
     interpret(tools, { resource, node, onFail: "ignore", lastFailure: undefined }, history);
   }
   return resource;
+}
+
+/**
+ * Whether the history only says that the node lacked an agent that has since been replaced. The next probe replaces it.
+ * Deleting it instead would lift the ban on one node after the other, and draw the resource's group to the first.
+ */
+function lackedFormerAgent(config: ResourceConfig, history: ResourceHistory): boolean {
+  const { operations } = history;
+  if (config.agent === undefined || operations.length === 0 || !operations.every(isMaskedProbe))
+    return false;
+  return !isSameAgent(recordedAgent(config, history), config.agent);
 }
 
 function interpret(tools: HistoryTools, state: HistoryState, history: ResourceHistory): void {
