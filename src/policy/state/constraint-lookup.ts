@@ -59,9 +59,9 @@ export function constraintEnd(
  * moves or stops one by its number applies to another in the next plan, without end.
  */
 export function isRenumbered({ parent }: Resource): boolean {
-  if (parent?.variant !== "clone" || parent.cloneConfig.isUnique) return false;
-  // The default number of instances changes with the nodes.
-  return parent.cloneConfig.max > 1 || !parent.config.meta.has("clone-max");
+  if (parent?.variant !== "clone") return false;
+  const { isUnique, max, isMaxWritten } = parent.cloneConfig;
+  return !isUnique && (max > 1 || !isMaxWritten);
 }
 
 /** The resources of a set, up to the first that does not exist. */

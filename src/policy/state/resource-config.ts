@@ -68,6 +68,8 @@ export class CloneConfig {
   /** Also applies to bundles. */
   interleave = false;
   max = 0;
+  /** Otherwise `max` changes with the number of nodes. */
+  isMaxWritten = false;
   maxPerNode = 1;
   promotedMax = 0;
   promotedMaxPerNode = 0;

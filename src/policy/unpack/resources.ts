@@ -245,6 +245,7 @@ function unpackClone(ws: WorkingSet, clone: Resource, meta: Map<string, string>)
   // A unique clone loses its last instance with a new witness, wherever that runs. The first plan must show it.
   const leaving = cloneConfig.isUnique ? ws.nodes.filter(({ isWitness }) => isWitness).length : 0;
   cloneConfig.max = countOr(meta.get("clone-max"), Math.max(1, nodeCount(ws) - leaving));
+  cloneConfig.isMaxWritten = meta.has("clone-max");
   cloneConfig.ordered = isTrue(meta.get("ordered"));
   cloneConfig.interleave = isTrue(meta.get("interleave"));
   if (!cloneConfig.isUnique && cloneConfig.maxPerNode > 1) {
