@@ -2,8 +2,12 @@ import { expect, test } from "vitest";
 import { plan } from "../../src/policy/make-plan.ts";
 import { NOW_SECONDS, SmallCluster } from "./planned-cluster.ts";
 
-/** fs runs on b. The nodes in `lacking` have found that db's agent, then of type `agentType`, is not installed. */
-function actionsAfter(agentType: string, lacking: readonly string[]): string[] {
+/** fs runs on b. The nodes in `names` have the `result` of db's agent of type `agentType`: by default, not installed. */
+function actionsAfter(
+  agentType: string,
+  names: readonly string[],
+  result: object = { rc: 5 },
+): string[] {
   const cluster = new SmallCluster();
   const lines = ["nodes a b", "primitive fs", "primitive db", "group g fs db", "is fs started b"];
   for (const line of [...lines, "location g b 10"]) cluster.line(line);
@@ -11,11 +15,16 @@ function actionsAfter(agentType: string, lacking: readonly string[]): string[] {
   const nodes = status.nodes.map((node) => ({
     ...node,
     history: node.history.map((each) => {
-      if (each.resource !== "db" || !lacking.includes(node.name)) return each;
-      return { ...each, agentType, operations: each.operations.map((op) => ({ ...op, rc: 5 })) };
+      if (each.resource !== "db" || !names.includes(node.name)) return each;
+      return {
+        ...each,
+        agentType,
+        operations: each.operations.map((op) => ({ ...op, ...result })),
+      };
     }),
   }));
-  return plan(cluster.definition(), { ...status, nodes }, NOW_SECONDS * 1000)
+  const definition = { ...cluster.definition(), earlier: () => [] };
+  return plan(definition, { ...status, nodes }, NOW_SECONDS * 1000)
     .actions.filter(({ kind, intervalMs }) => kind === "resource" && intervalMs === 0)
     .map(({ operation, resource, node }) => `${operation} ${resource} ${node}`);
 }
@@ -31,3 +40,14 @@ test("a group does not move to the node that first probes a corrected agent", ()
 test("a group moves away from a node that lacks a member's current agent", () => {
   expect(actionsAfter("Dummy", ["b"])).toEqual(["stop fs b", "start fs a", "start db a"]);
 });
+
+test.each([{ rc: 7 }, { operation: "stop", rc: 0, expectedRc: 0 }])(
+  "every node is probed with a new agent after the old one gave %j",
+  (result) => {
+    expect(actionsAfter("Old", ["a", "b"], result)).toEqual([
+      "monitor db a",
+      "monitor db b",
+      "start db b",
+    ]);
+  },
+);

@@ -53,7 +53,7 @@ function unpackResourceHistory(
     if (resource === undefined) return undefined;
   }
   if (ws.options.shutdownLock) unpackLock(tools, resource, node, history);
-  if (lackedFormerAgent(resource.config, history)) return resource;
+  if (isObsolete(tools, resource, history)) return resource;
   if (isQuietProbe(history) && isSimple(tools, resource, node)) {
     interpretQuiet(tools, resource, node, history);
   } else {
@@ -63,14 +63,20 @@ function unpackResourceHistory(
 }
 
 /**
- * Whether the history only says that the node lacked an agent that has since been replaced. The next probe replaces it.
- * Deleting it instead would lift the ban on one node after the other, and draw the resource's group to the first.
+ * Whether the history only says that a replaced agent was missing or had nothing running. The new agent may find a
+ * copy, so a running cluster probes the node again, which replaces the history. Pacemaker deletes it and starts at
+ * once. That also lifts the bans on one node after the other, and draws the resource's group to the first.
  */
-function lackedFormerAgent(config: ResourceConfig, history: ResourceHistory): boolean {
-  const { operations } = history;
-  if (config.agent === undefined || operations.length === 0 || !operations.every(isMaskedProbe))
-    return false;
-  return !isSameAgent(recordedAgent(config, history), config.agent);
+function isObsolete({ ws }: HistoryTools, { config }: Resource, history: ResourceHistory): boolean {
+  if (ws.definition.earlier === undefined || config.agent === undefined) return false;
+  if (isSameAgent(recordedAgent(config, history), config.agent)) return false;
+  return isQuietProbe(history) || history.operations.every(showsInactive);
+}
+
+function showsInactive(record: OperationRecord): boolean {
+  const { operation, status, rc } = record;
+  const hasStopped = operation === "stop" && status === EXECUTION.done && rc === OCF.success;
+  return hasStopped || isMaskedProbe(record);
 }
 
 function interpret(tools: HistoryTools, state: HistoryState, history: ResourceHistory): void {
